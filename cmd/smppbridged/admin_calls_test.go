@@ -45,6 +45,7 @@ var adminCalls = []adminCall{
 	{"view", 200, `GET /v1/binds`},
 	{"admin", 404, `GET /v1/unmatched?account=otp`},
 	{"admin", 200, `PUT /v1/accounts/otp/upload hello`},
+	{"view", 200, `GET /v1/uploads`},
 	{"admin", 200, `GET /v1/accounts/otp/upload`},
 	{"admin", 200, `GET /v1/accounts/otp/upload?full=true`},
 	{"admin", 200, `POST /v1/accounts/otp/upload/edits {"draft":"0123456789abcdef","places":[{"part":0,"from":0,"to":3}]}`},

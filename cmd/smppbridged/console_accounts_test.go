@@ -31,7 +31,7 @@ func TestConsoleAccountActions(t *testing.T) {
 	c.browse(200, "/accounts/test").submit(303, "Pause test", "reason", "<u>spam").leadsTo("/accounts/test")
 	esme.mustSubmit(phone, "private")
 	p := c.browse(200, "/accounts/test")
-	p.shows("Account test: paused", "&lt;u&gt;spam", "Resume test", "Cancel 1 message<", "transceiver", "accepted and wait")
+	p.shows("Account test is paused", "&lt;u&gt;spam", "Resume test", "Cancel 1 message<", "transceiver", "accepted and wait")
 	want(t, "first account", c.browse(200, "/accounts").submatch(`"row"><a href="/accounts/(\w+)`), "test")
 
 	counted := s.cluster.Now().UnixMilli()
@@ -87,7 +87,7 @@ func TestConsoleAccountListWithoutJournal(t *testing.T) {
 	c.browse(303, "/resume", "kind", "account", "name", odd+"0")
 	c.browse(200, path).shows("Pause…")
 	c.browse(200, "/templates/SMS_100000001").shows("cannot be counted", "and 81 more")
-	c.browse(200, "/").shows("The counts are not available", `id="node-table"`, "!No message was accepted", "!No failure")
+	c.browse(200, "/").shows("The counts are not available", "<b>Nodes</b>", "!All is well", "!No message was accepted", "!No failure")
 }
 
 func TestConsoleTemplates(t *testing.T) {

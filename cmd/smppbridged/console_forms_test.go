@@ -81,7 +81,7 @@ func TestConsoleFormsDoNoHarm(t *testing.T) {
 	c.browse(200, "/accounts/crm/password").submit(200, "Make a new password").shows(`class="secret"`)
 	form = c.browse(200, "/accounts/crm/password")
 	form.shows("1 session still uses the old password", "cannot bind again")
-	c.browse(200, "/accounts/crm").shows("1 session still uses", "Cost today", ">3.00<", "Cost this month", ">40.00<", "crm/settings", "No message of crm is waiting")
+	c.browse(200, "/accounts/crm").shows("1 session still uses", "Cost today", ">/ 3.00<", "Cost this month", ">/ 40.00<", "crm/settings", "No message of crm is waiting")
 	form.submit(200, "Replace the new password").shows(`class="secret"`)
 	form = form.submit(409, "Replace the new password")
 	form.shows("has applied version 6", `!class="secret"`)
@@ -113,7 +113,7 @@ func TestConsoleSendsATestOnce(t *testing.T) {
 	c := userAt(t, s.httpAddr.String())
 	c.browse(200, "/test").shows(`<option value="slow">`)
 	c.expect(200, `POST /v1/accounts/slow/settings {"settings":{"dry_run":"true","templates":""}}`)
-	c.browse(200, "/accounts/slow").shows("slow: dry run")
+	c.browse(200, "/accounts/slow").shows(">dry run<")
 	c.browse(200, "/test?account=slow").shows("has dry_run", "template=SMS_100000001", "template=SMS_100000003")
 	values := c.browse(200, "/test?account=test") // The account has one template.
 	for _, id := range []string{"0000000001", "0000000002"} {

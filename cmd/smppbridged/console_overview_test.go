@@ -1,6 +1,7 @@
 package main
 
 import (
+	"strings"
 	"testing"
 
 	"smppbridge/smpp"
@@ -42,4 +43,47 @@ func TestConsoleListsTheFirstStepsUntil100Messages(t *testing.T) {
 	newest := guest.browse(200, "/messages?account=test")
 	newest.shows("101 messages", "101 waiting or sent", "/messages/export.csv?account=test", "!/messages/0000000001")
 	guest.browse(200, newest.submatch(`href="([^"]*after=[^"]*)"`)).shows("/messages/0000000001")
+}
+
+func startSiteWithAnAdmin(t *testing.T) *markedSite {
+	s := &markedSite{system: startSystem(t)}
+	s.root = rootOf(s.system)
+	s.root.add("boss", "admin", true)
+	return s
+}
+
+// verdictShows waits until the verdict of a page has a text, and returns the page.
+func (s *system) verdictShows(c userClient, path, text string) (p browsedPage) {
+	s.t.Helper()
+	s.eventually("the verdict of "+path+" has "+text, func() bool {
+		p = c.browse(200, path)
+		return strings.Contains(p.submatch(`(?s)(<section class="verdict .*?</header>)`), text)
+	})
+	return p
+}
+
+func TestConsoleVerdictNamesRefusalsWithoutAnAlert(t *testing.T) {
+	t.Parallel()
+	s := startSiteWithAnAdmin(t)
+	all, own := s.user("all", "view"), s.user("own", "operate", "test")
+	s.verdictShows(own, "/", "Your accounts have no known problems")
+	for _, account := range []string{"slow", "slow", "test"} {
+		status, _ := s.bind(account, smpp.Transmitter).submit("123", "private")
+		want(t, "status for a bad number", status, smpp.StatusInvDstAdr)
+	}
+	s.verdictShows(all, "/", ">3 submits were refused").shows("2 of them from the account slow")
+	p := s.verdictShows(own, "/", ">1 submit was refused")
+	p.shows("Account test: Not a mobile number", "submits refused", "!slow")
+	own.browse(200, p.submatch(`class="btn go big" href="(.*?)"`)).shows("Not a mobile number", "Next step: Check the phone number")
+}
+
+func TestConsoleShowsAnAccountWithAnUploadAsMoving(t *testing.T) {
+	t.Parallel()
+	s := startSiteWithAnAdmin(t)
+	viewer, other := s.user("all", "view"), s.user("other", "view", "slow")
+	s.root.expect(200, "PUT /v1/accounts/otp/upload hello")
+	viewer.browse(200, "/accounts?name=otp").shows(">moving<")
+	want(t, "uploads that a limited user sees", other.expect(200, "GET /v1/uploads").field("accounts"), "[]")
+	s.root.expect(200, "DELETE /v1/accounts/otp/upload")
+	viewer.browse(200, "/accounts?name=otp").shows("!>moving<")
 }

@@ -98,6 +98,8 @@ var (
 		Limited: Filtered, Query: "account", Summary: "List the binds on all nodes"})
 	ListUnmatchedTexts = define[Empty, UnmatchedTexts](Spec{Pattern: "GET /v1/unmatched", ID: "listUnmatchedTexts", Role: Admin, Audit: Each, Timeout: time.Minute,
 		Query: "account download", Summary: "Get a sample of the texts that matched no template"})
+	ListUploads = define[Empty, Uploads](Spec{Pattern: "GET /v1/uploads", ID: "listUploads", Role: View,
+		Limited: Filtered, Summary: "List the accounts that have uploaded texts"})
 	PutUpload = define[Empty, Upload](Spec{Pattern: "PUT /v1/accounts/{id}/upload", ID: "putUpload", Role: Admin, TakesFile: true, MaxBody: MaxUploadBytes,
 		Query: "filename column sheet", Summary: "Replace the texts from an account's old system. The body is a text, CSV or .xlsx file. Nothing is sent."})
 	GetUpload = define[Empty, Upload](Spec{Pattern: "GET /v1/accounts/{id}/upload", ID: "getUpload", Role: Admin, Timeout: time.Minute, Compact: true,

@@ -10,6 +10,11 @@ const (
 	UploadDays      = 35 // outlasts an audit of three weeks, and a second attempt
 )
 
+// Uploads names the accounts that have an [Upload].
+type Uploads struct {
+	Accounts []string `json:"accounts"`
+}
+
 // An Upload has texts from an account's old system.
 type Upload struct {
 	At      time.Time `json:"at"`

@@ -41,6 +41,7 @@ type Alert struct {
 	Effect  Effect
 
 	Page    string // the console's page for a problem of the cluster (default: /accounts)
+	Cure    Cure
 	Figure  Figure
 	Section string // the anchor in the runbook, if it does not follow from the name
 
@@ -76,15 +77,39 @@ type Effect int
 
 // These are the effects.
 const (
-	Paused           Effect = iota + 1 // an operator has stopped the object's messages
-	StopsTemplate                      // no message of the template is sent
-	StopsCluster                       // no message is sent
-	DelaysMessages                     // the messages of any account may wait
-	NodeSilent                         // the node does not answer
-	MemberOdd                          // the member cannot do all that the others can
-	CloudRefuses                       // the provider refuses the route's account
-	TextsNeedMapping                   // the account's refused texts lead to the cure
-	TextsWait                          // the account has kept texts to send
+	Paused         Effect = iota + 1 // an operator has stopped the object's messages
+	StopsTemplate                    // no message of the template is sent
+	StopsCluster                     // no message is sent
+	DelaysMessages                   // the messages of any account may wait
+	NodeSilent                       // the node does not answer
+	MemberOdd                        // the member cannot do all that the others can
+	CloudRefuses                     // the provider refuses the route's account
+)
+
+// A Cure is the place where a user ends a problem, or finds its cause. The console has a button for each.
+type Cure int
+
+// These are the cures. Most are about the problem's account.
+const (
+	ReadRunbook    Cure = iota // the work is outside the console
+	Resume                     // the paused object
+	AddTemplates               // for the account's refused texts
+	SendKept                   // the account's kept texts
+	RaiseLimit                 // in the account's settings
+	ChangeSettings             // any other setting of the account
+	EditPolicy                 // a key that has no form
+	SeeAccount
+	SeeLimits
+	SeeLogins
+	SeeRefusals
+	SeeReceipts
+	SeeWaiting
+	SeeFailed
+	SeeUnknown
+	SeeCosts
+	SeeTemplates
+	SeeVersions // of the policy
+	SeeNodes
 )
 
 // A Figure is a number in the console that takes the colour of a problem.
@@ -94,7 +119,6 @@ type Figure int
 const (
 	Delivered  Figure = iota + 1 // the delivered messages
 	Unfinished                   // the messages that are not final
-	Outbox                       // an account's waiting receipts
 )
 
 // A group is a group of rules in alerts.yml.

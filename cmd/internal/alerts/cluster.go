@@ -137,6 +137,7 @@ var clusterAlerts = []*Alert{{
 	},
 }, {
 	Name: "PolicyTrialUndone", About: adminapi.KindCluster,
+	Cure:       SeeVersions,
 	Page:       "/policy",
 	Conditions: []*Condition{{Value: gauge("policy_trial_undone")}},
 	Prometheus: Rule{

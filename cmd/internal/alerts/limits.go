@@ -9,6 +9,7 @@ import (
 // limitAlerts are about pauses, caps and budgets.
 var limitAlerts = []*Alert{{
 	Name: "Braked", Wait: time.Hour,
+	Cure:   Resume,
 	Effect: Paused, Page: "/routes",
 	Conditions: []*Condition{
 		{About: adminapi.KindAccount, Words: "Braked.account"},
@@ -23,6 +24,7 @@ var limitAlerts = []*Alert{{
 	},
 }, {
 	Name: "NumbersAmbiguous", About: adminapi.KindAccount, Serious: true,
+	Cure:       ChangeSettings,
 	Ends:       WithState,
 	Conditions: []*Condition{{Value: gauge("bridge_ton_ambiguous"), Over: numbersClear}},
 	Prometheus: Rule{
@@ -31,6 +33,7 @@ var limitAlerts = []*Alert{{
 	},
 }, {
 	Name: "Pumping", About: adminapi.KindAccount, Serious: true, Keep: 5 * time.Minute,
+	Cure:       SeeAccount,
 	Ends:       AfterQuiet,
 	Conditions: []*Condition{{Value: gauge("pumping_suspected")}},
 	Prometheus: Rule{
@@ -39,6 +42,7 @@ var limitAlerts = []*Alert{{
 	},
 }, {
 	Name: "CapReached", About: adminapi.KindCluster, Serious: true,
+	Cure:       EditPolicy,
 	Ends:       WithState,
 	Conditions: []*Condition{{Label: "cap", Value: increase("bridge_caps_refused_total", 5), Over: capHasRoom, Quiet: "CapReached.quiet"}},
 	Prometheus: Rule{
@@ -47,6 +51,7 @@ var limitAlerts = []*Alert{{
 	},
 }, {
 	Name: "BudgetNearlySpent", About: adminapi.KindAccount,
+	Cure:       SeeCosts,
 	Cause:      "BudgetSpent",
 	Conditions: []*Condition{{Value: gauge("bridge_budget_warning")}},
 	Prometheus: Rule{
@@ -55,6 +60,7 @@ var limitAlerts = []*Alert{{
 	},
 }, {
 	Name: "BudgetSpent", About: adminapi.KindAccount, Serious: true,
+	Cure:       RaiseLimit,
 	Ends:       WithState,
 	Conditions: []*Condition{{Value: gauge("bridge_budget_used_ratio"), Test: Reaches, Limit: 1}},
 	Prometheus: Rule{

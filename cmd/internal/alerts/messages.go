@@ -10,6 +10,7 @@ import (
 // messageAlerts are about accepted messages that wait or fail.
 var messageAlerts = []*Alert{{
 	Name: "MessagesWait", About: adminapi.KindCluster, Serious: true, Wait: 2 * time.Minute,
+	Cure: SeeWaiting,
 	Ends: WithSuccess, Streak: &Streak{LastSuccess: lastSend},
 	Effect: DelaysMessages, Page: "/routes", Figure: Unfinished,
 	Conditions: []*Condition{{Value: gauge("bridge_queue_oldest_seconds"), Limit: 60, Quiet: "MessagesWait.quiet"}},
@@ -21,6 +22,7 @@ var messageAlerts = []*Alert{{
 	},
 }, {
 	Name: "MessagesFail", About: adminapi.KindAccount, Serious: true, Wait: 2 * time.Minute,
+	Cure: SeeFailed,
 	Ends: WithSuccess, Symptom: "TemplateDeliversLess", Figure: Delivered,
 	Conditions: []*Condition{{
 		Value: increase("bridge_results_total", 5, with("state", "failed"), without("error", "031|032|"+recipientErrors)),
@@ -64,6 +66,7 @@ var messageAlerts = []*Alert{{
 	},
 }, {
 	Name: "ResultsUnknown", About: adminapi.KindAccount, Wait: 15 * time.Minute,
+	Cure:   SeeUnknown,
 	Figure: Delivered,
 	Conditions: []*Condition{{
 		Value: increase("bridge_results_total", 5, with("state", "unknown")),

@@ -56,7 +56,7 @@ var reportAlerts = []*Alert{{
 	},
 }, {
 	Name: "ReceiptsWait", About: adminapi.KindAccount, Wait: 10 * time.Minute,
-	Figure:     Outbox,
+	Cure:       SeeReceipts,
 	Conditions: []*Condition{{Limit: 6 * 3600}},
 	Prometheus: Rule{
 		Expr:    `max(smppbridge_bridge_outbox_oldest_seconds) > 6 * 3600`,
@@ -64,7 +64,8 @@ var reportAlerts = []*Alert{{
 	},
 }, {
 	Name: "WebhookEventsWait", About: adminapi.KindAccount, Wait: 5 * time.Minute,
-	Cause: "WebhookKeyMissing", Figure: Outbox,
+	Cure:       SeeReceipts,
+	Cause:      "WebhookKeyMissing",
 	Conditions: []*Condition{{Value: gauge("webhook_oldest_seconds"), Limit: 600, Explained: true}},
 	Prometheus: Rule{
 		Expr:    `min by (account) (smppbridge_webhook_oldest_seconds) > 600`,
@@ -73,6 +74,7 @@ var reportAlerts = []*Alert{{
 	},
 }, {
 	Name: "WebhookKeyMissing", About: adminapi.KindAccount, Wait: 2 * time.Minute,
+	Cure:       ChangeSettings,
 	Conditions: []*Condition{{Value: gauge("webhook_key_missing")}},
 	Prometheus: Rule{
 		Expr:    `max by (account) (smppbridge_webhook_key_missing) > 0`,

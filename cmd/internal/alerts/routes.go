@@ -77,6 +77,7 @@ var routeAlerts = []*Alert{{
 	},
 }, {
 	Name: "ApiThrottles", About: adminapi.KindRoute, Wait: 5 * time.Minute,
+	Cure: EditPolicy,
 	Conditions: []*Condition{{
 		Value: increase("aliyun_calls_total", 5, with("code", "Throttling.*")),
 		Base:  increase("aliyun_calls_total", 5), Test: ShareAbove, Limit: 0.05,
@@ -93,6 +94,7 @@ var routeAlerts = []*Alert{{
 	},
 }, {
 	Name: "CallsRejected", About: adminapi.KindRoute, Wait: 15 * time.Minute,
+	Cure: SeeFailed,
 	Conditions: []*Condition{{
 		Value: increase("bridge_outcomes_total", 5, with("outcome", "rejected")),
 		Base:  increase("bridge_outcomes_total", 5), Test: ShareAbove, Limit: 0.1,
@@ -106,6 +108,7 @@ var routeAlerts = []*Alert{{
 	},
 }, {
 	Name: "UncertainMessages", About: adminapi.KindCluster, Wait: 10 * time.Minute,
+	Cure: SeeWaiting,
 	Page: "/routes", Figure: Unfinished,
 	Conditions: []*Condition{{Value: gauge("bridge_uncertain_messages"), Limit: 100}},
 	Prometheus: Rule{
@@ -115,6 +118,7 @@ var routeAlerts = []*Alert{{
 	},
 }, {
 	Name: "OutIdsMissing", About: adminapi.KindCluster,
+	Cure:       SeeUnknown,
 	Page:       "/routes",
 	Conditions: []*Condition{{Value: increase("bridge_out_id_missing_total", 60)}},
 	Prometheus: Rule{

@@ -9,6 +9,7 @@ import (
 // sessionAlerts are about the clients' logins and sessions.
 var sessionAlerts = []*Alert{{
 	Name: "LoginsFail", About: adminapi.KindAccount, Serious: true, Wait: 2 * time.Minute,
+	Cure: SeeLogins,
 	Ends: WithSuccess,
 	Conditions: []*Condition{
 		{Variant: "moved", Value: recentRefusals("new_address"), AtLeast: 10, Streak: streakOf("login"), Next: "LoginsFail.moved"},
@@ -24,6 +25,7 @@ var sessionAlerts = []*Alert{{
 	},
 }, {
 	Name: "AccountThrottled", About: adminapi.KindAccount, Wait: 15 * time.Minute,
+	Cure: SeeLimits,
 	Conditions: []*Condition{{
 		Value: increase("bridge_submits_total", 15, with("status", "ESME_RTHROTTLED")),
 		Base:  increase("bridge_submits_total", 15), Test: ShareAbove, Limit: 0.5,
@@ -36,6 +38,7 @@ var sessionAlerts = []*Alert{{
 	},
 }, {
 	Name: "BindsRefused", About: adminapi.KindAccount, Wait: 5 * time.Minute,
+	Cure:       SeeLogins,
 	Cause:      "LoginsFail",
 	Conditions: []*Condition{{Value: recentRefusals("any_login"), AtLeast: 10, Next: "LoginsFail"}},
 	Prometheus: Rule{

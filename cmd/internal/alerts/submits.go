@@ -44,7 +44,7 @@ var submitAlerts = []*Alert{{
 	},
 }, {
 	Name: "TextsUnmatched", About: adminapi.KindAccount, Wait: 15 * time.Minute,
-	Effect: TextsNeedMapping,
+	Cure: AddTemplates,
 	Conditions: []*Condition{{
 		Value: increase("bridge_unmatched_total", 15),
 		Base:  increase("bridge_submits_total", 15), Test: ShareAbove, Limit: 0.05,
@@ -57,7 +57,7 @@ var submitAlerts = []*Alert{{
 	},
 }, {
 	Name: "TextsKept", About: adminapi.KindAccount,
-	Ends: WithState, Effect: TextsWait,
+	Ends: WithState, Cure: SendKept,
 	Conditions: []*Condition{{Value: gauge("bridge_kept_texts_deletion_timestamp_seconds")}},
 	Prometheus: Rule{
 		Expr:    `min by (account) (smppbridge_bridge_kept_texts_deletion_timestamp_seconds > 0)`,
@@ -65,6 +65,7 @@ var submitAlerts = []*Alert{{
 	},
 }, {
 	Name: "AccountRefused", About: adminapi.KindAccount, Serious: true, Wait: 2 * time.Minute, Keep: 5 * time.Minute,
+	Cure: SeeRefusals,
 	Ends: WithSuccess,
 	Conditions: []*Condition{{
 		Variant: "long",

@@ -9,6 +9,7 @@ import (
 // templateAlerts are about templates and signatures.
 var templateAlerts = []*Alert{{
 	Name: "TemplateDeliversLess", About: adminapi.KindTemplate, Serious: true, Wait: 2 * time.Minute,
+	Cure:       SeeTemplates,
 	Ends:       WithSuccess,
 	Figure:     Delivered,
 	Conditions: []*Condition{{Value: gauge("journal_template_delivered_drop_ratio"), Limit: 0.15, Over: deliversAsUsual}},
@@ -19,6 +20,7 @@ var templateAlerts = []*Alert{{
 	},
 }, {
 	Name: "TemplateBlocked", About: adminapi.KindTemplate, Serious: true, Keep: 10 * time.Minute,
+	Cure: SeeTemplates,
 	Ends: WithSuccess, Symptom: "MessagesWait", Effect: StopsTemplate, Figure: Delivered,
 	Conditions: []*Condition{{
 		Value: increase("bridge_template_results_total", 5, with("error", "031|032")), Over: templateDelivers,
@@ -48,6 +50,7 @@ var templateAlerts = []*Alert{{
 	},
 }, {
 	Name: "TemplateWithdrawn", About: adminapi.KindCluster, Serious: true, Wait: time.Minute,
+	Cure:       SeeTemplates,
 	Ends:       WithState,
 	Page:       "/templates",
 	Conditions: []*Condition{{Value: gauge("bridge_catalog_unsendable"), Extent: byCount}},
@@ -58,6 +61,7 @@ var templateAlerts = []*Alert{{
 	},
 }, {
 	Name: "TemplateVariablesDiffer", About: adminapi.KindCluster, Serious: true,
+	Cure:       SeeTemplates,
 	Ends:       WithState,
 	Page:       "/templates",
 	Conditions: []*Condition{{Value: gauge("bridge_catalog_variable_mismatches"), Extent: byCount}},
@@ -67,6 +71,7 @@ var templateAlerts = []*Alert{{
 	},
 }, {
 	Name: "SignatureUnregistered", About: adminapi.KindCluster,
+	Cure:       SeeTemplates,
 	Page:       "/templates",
 	Conditions: []*Condition{{Value: gauge("bridge_catalog_registrations", with("state", "not_submitted|refused|lapsed"))}},
 	Prometheus: Rule{

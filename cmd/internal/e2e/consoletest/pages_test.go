@@ -73,7 +73,7 @@ func TestScreenshots(t *testing.T) {
 		must(t, os.WriteFile("../../../manual/"+name, run(b, chromedp.CaptureScreenshot()), 0o644))
 	}
 	b.open(startNodeWithPast(t).console())
-	b.see("#problems", failingTemplate)
+	b.see("#verdict", failingTemplate)
 	save("overview.png")
 	b.search(customerPhone)
 	b.follow("#messages a", "")

@@ -30,11 +30,11 @@ func TestSupportExplainsADelay(t *testing.T) {
 func TestShiftLeaderOpensTheErrorsBehindAFallingRate(t *testing.T) {
 	inBothLanguages(t, func(t *testing.T, b *browser) {
 		b.open(startNodeWithPast(t).console())
-		b.see("#problems .red", failingTemplate)
+		b.see(".verdict.bad h1", failingTemplate)
 		b.see(".figs", b.say("usual", "平时"))
 		b.openPanel(b.say("table", "数据表"))
 		b.inspect()
-		b.follow("#problems .red a", failingTemplate)
+		b.follow(verdictButton, b.say("Open the template", "打开模板"))
 		b.see("h1", "%")
 		b.see(".facts", failingTemplate)
 		b.inspect()
@@ -131,7 +131,7 @@ func TestOperatorRecognisesADeadNode(t *testing.T) {
 		b.see("#node-table tr:has(.bad)", "n1")
 		b.inspect()
 		b.follow("nav a", b.say("Overview", "概览"))
-		b.see("#problems .red", "n1")
+		b.see(".verdict.bad h1", "n1")
 		b.inspect()
 	})
 }

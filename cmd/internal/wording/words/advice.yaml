@@ -107,7 +107,7 @@ customer.advice.phone_limit: ["Your number has received too many messages. A new
 staff.dead_number.console: ["Check the phone number with the customer. If it is in use, search for the whole number and choose “Unblock the number…” for {1}.", "请与客户核对手机号。如果号码仍在使用，请搜索完整手机号，在账号 {1} 处选择“移出空号名单…”。"]
 staff.opted_out.console: ["Do not resend. If the customer wants these messages again, search for the whole number and choose “End the opt-out…” for {1}. Afterwards, the customer can request a new message. This record stays unchanged.", "请勿重发。如果客户希望恢复接收，请搜索完整手机号，在账号 {1} 处选择“解除退订…”。之后客户可重新获取，本条记录不会随之改变。"]
 staff.no_template.console: ["If the text used to work, check the versions on the page Policy. Otherwise, an admin can collect the texts on the page “Moving a system” of the account {1}.", "如果该内容以前可以发送，请查看“策略”页的历史版本。否则可由管理员在账号 {1} 的“迁移旧系统”页收集这些短信。"]
-staff.quota.console: ["Wait until the limit resets, or ask an operator to raise it. See the account's page and its “Settings…”.", "请等待限额重置，或请操作员提高限额，参见该账号的页面及其“设置…”。"]
+staff.quota.console: ["Wait until the limit resets, or ask an operator to raise it. See the account's page, and “Settings…” in its menu “Manage”.", "请等待限额重置，或请操作员提高限额，参见该账号的页面及“管理”菜单中的“设置…”。"]
 staff.paused.console: ["Ask an operator when the pause ends. Overview lists the pauses.", "请向操作员确认何时恢复。“概览”页列有当前的暂停。"]
 staff.account_removed.console: ["Ask an operator why the account was removed. See the versions on the page Policy.", "请向操作员确认账号为何被删除，参见“策略”页的历史版本。"]
 staff.repeat.console: ["The application must repeat the submit later, or on another node. If the refusals continue, see the problems on Overview.", "需由业务系统稍后或换一个节点重新提交。如果持续被拒绝，参见“概览”页列出的问题。"]

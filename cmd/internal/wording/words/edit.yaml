@@ -150,7 +150,7 @@ edit.added_secret: ["{1}: secret {2} (shown only now).", "{1}：共享密钥 {2}
 edit.added_own_secret: ["{1} is added, with the secret that you entered.", "已添加 {1}，使用您输入的共享密钥。"]
 edit.secret: ["secret: only a CMPP account takes one, of at most 64 octets. Other accounts take a password.", "共享密钥仅适用于 CMPP 账号，且不能超过 64 字节。其他账号请使用密码。"]
 edit.secret_failed: ["The account {1} is added, but its secret may not be stored. Run: smppctl key cmpp {1}. The error: {2}", "已添加账号 {1}，但密钥可能未保存。请运行 smppctl key cmpp {1}。错误：{2}"]
-edit.secret_failed.console: ["The account {1} is added, but its secret may not be stored. Open the account and choose “Password…”. The error: {2}", "已添加账号 {1}，但密钥可能未保存。请打开该账号，在“密码…”中重新设置。错误：{2}"]
+edit.secret_failed.console: ["The account {1} is added, but its secret may not be stored. Open the account and choose “Manage” > “Password…”. The error: {2}", "已添加账号 {1}，但密钥可能未保存。请打开该账号，在“管理”>“密码…”中重新设置。错误：{2}"]
 edit.cmpp_password: ["{1} logs in with a CMPP secret. To change it, run: smppctl key cmpp {1}", "{1} 使用 CMPP 密钥登录。如需更换，请运行 smppctl key cmpp {1}"]
 edit.more: ["{1} and {2} more", "{1} 等，另有 {2} 个"]
 detail.no_cmpp: ["this node has no cmpp.listen: set it in smppbridged.yaml, and restart the node", "本节点尚未开启 CMPP 端口。请在 smppbridged.yaml 中设置 cmpp.listen，然后重启节点"]

@@ -1,5 +1,8 @@
 steps.heading: ["{1} steps remain to set up this node", "还差 {1} 步完成初始设置"]
 steps.heading.one: ["1 step remains to set up this node", "还差 1 步完成初始设置"]
+steps.lead: ["The node runs, and reports no problem.", "节点已在运行，未发现问题。"]
+steps.title: ["First steps", "初始设置"]
+steps.move: ["Is the client already in use elsewhere? Upload its old texts, and get the templates ready before you switch.", "如果要接入正在使用的系统，请先上传它的历史短信，备齐模板再切换。"]
 steps.done: ["done", "已完成"]
 steps.test: ["Send a test", "发送测试短信"]
 steps.test.how: ["Choose a template, and send it to your own phone.", "选择一个模板，发到您自己的手机。"]

@@ -160,6 +160,7 @@ func (s *Server) Routes() *http.ServeMux {
 	handle(m, adminapi.SetCMPPSecret, s.setCMPPSecret)
 	handle(m, adminapi.ListBinds, s.binds)
 	handle(m, adminapi.ListUnmatchedTexts, s.unmatched)
+	handle(m, adminapi.ListUploads, s.uploads)
 	handle(m, adminapi.PutUpload, s.putUpload)
 	handle(m, adminapi.GetUpload, s.upload)
 	handle(m, adminapi.DeleteUpload, s.deleteUpload)

@@ -51,6 +51,11 @@ func (r unlockedReader) Read(p []byte) (int, error) {
 	return r.in.Read(p)
 }
 
+func (s *Server) uploads(r request, _ empty) (adminapi.Uploads, error) {
+	accounts, err := s.Uploads.Accounts()
+	return adminapi.Uploads{Accounts: own(r, accounts, func(id string) string { return id })}, err
+}
+
 func (s *Server) upload(r request, _ empty) (adminapi.Upload, error) {
 	return s.describeUpload(r, r.Query("full") == "true")
 }

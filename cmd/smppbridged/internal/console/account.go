@@ -3,6 +3,7 @@ package console
 import (
 	"net/http"
 	"net/url"
+	"slices"
 	"strconv"
 	"time"
 
@@ -18,9 +19,11 @@ import (
 type accountView struct {
 	Account        *accounts.Account
 	Report         accounts.Report
-	Heading        string
-	Done           string // confirmation of the user's last action, such as cancelling messages
-	Problems       problemList
+	Moving         bool // the account has uploaded texts
+	Verdict        verdict
+	Blocked        []string    // why submits are being refused, unless the verdict says so
+	Done           string      // confirmation of the user's last action, such as cancelling messages
+	Problems       problemList // those that the verdict does not name
 	Traffic        traffic
 	Refusals       []refusalRow
 	Faults         []accounts.Problem // refused binds and failed deliveries
@@ -30,6 +33,7 @@ type accountView struct {
 	PauseError     error
 	Cancel, Record panel
 	Recording      *smpptrace.Status
+	Test           link
 	Forms          []link
 	Client         clientView
 	CountedSince   string // the period of Refusals and Faults
@@ -56,15 +60,10 @@ func accountPage(r *request) error {
 	} else if err != nil {
 		return err
 	}
-	a, title := &v.Report.Accounts[0], r.t("account.title", id)
-	v.Account, v.Limits, v.Problems = a, limitRows(r, a), r.problems().about(adminapi.KindAccount, id)
-	status := accountStatus(a.Pause, a.Blocked)
-	if status == "" && a.DryRun {
-		status = "account.dry_run"
-	}
-	v.Heading = objectHeading(r, title, status, v.Problems)
+	a, problems := &v.Report.Accounts[0], r.problems()
+	v.Account, v.Limits, v.Moving = a, limitRows(r, a), slices.Contains(r.movingAccounts(), id)
 	v.Traffic = r.traffic(when, journal.Filter{Account: id})
-	v.Traffic.markFigures(v.Problems)
+	v.Traffic.markFigures(problems.about(adminapi.KindAccount, id))
 	v.Client, v.CountedSince = newClientView(r, id), r.t("account.day")
 	if !report.RefusedSince.IsZero() {
 		v.CountedSince = r.t("account.since_start", wording.MinuteOnDay(report.RefusedSince, r.now))
@@ -81,19 +80,28 @@ func accountPage(r *request) error {
 	if v.Cancel.Count > 0 {
 		v.Pause.Effect += " " + r.t("account.waiting", v.Cancel.Count)
 	}
-	v.Forms = []link{r.linkTo(accountURL(id)+"/settings", "settings.label"), r.linkTo(accountURL(id)+"/password", "password.label"), r.linkTo(testURL(id, ""), "test.label")}
-	v.Forms = append(v.Forms, r.linkTo(textsURL(id), "texts.label"))
+	v.Test = r.linkTo(testURL(id, ""), "test.label")
+	v.Forms = []link{
+		r.linkTo(accountURL(id)+"/settings", "settings.label"),
+		r.linkTo(accountURL(id)+"/password", "password.label"),
+		r.linkTo(textsURL(id), "texts.label"),
+	}
 	v.OldSessions, v.Unpriced = len(oldSessions(a)), r.words.ClassNames(a.Unpriced)
 	v.OldUse, _ = r.words.OldPasswordUse(a, r.now)
 	v.Record, v.Recording = recordPanel(r, id), latestRecording(r, id)
 	if n, err := strconv.Atoi(r.FormValue("cancelled")); err == nil {
 		v.Done = r.t("cancel.done", n)
 	}
-	return r.render(page{Template: "account.html", Title: title, Refresh: statusInterval, View: v})
+	v.judge(r, problems)
+	for _, reason := range a.Blocked {
+		if why := r.words.Word("refusal."+reason, reason); reason != refusal.AccountPaused.Name && why != v.Verdict.Sentence {
+			v.Blocked = append(v.Blocked, why)
+		}
+	}
+	return r.render(page{Template: "account.html", Title: r.t("account.title", id), Refresh: statusInterval, View: v})
 }
 
-// objectHeading returns the heading of an account page or a template page. The argument
-// "status" is a translation key, or "".
+// objectHeading returns the heading of a template page. The status is a translation key, or "".
 func objectHeading(r *request, title, status string, problems problemList) string {
 	switch {
 	case status != "" && problems.Class() == "bad":

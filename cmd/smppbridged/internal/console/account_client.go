@@ -22,6 +22,7 @@ type clientView struct {
 	adminapi.ClientSetup
 	Account                       string
 	Listeners                     []listener
+	ShownTemplates                []adminapi.Template
 	MoreTemplates, MoreSignatures int
 	Error                         error
 }
@@ -41,9 +42,14 @@ func newClientView(r *request, id string) clientView {
 			v.Listeners = append(v.Listeners, l)
 		}
 	}
-	v.Templates, v.MoreTemplates = firstOf(v.Templates, maxClientTemplates)
+	v.ShownTemplates, v.MoreTemplates = firstOf(v.Templates, maxClientTemplates)
 	v.Signatures, v.MoreSignatures = firstOf(v.Signatures, maxClientSignatures)
 	return v
+}
+
+// uses reports whether the account may send with a template.
+func (v clientView) uses(code string) bool {
+	return slices.ContainsFunc(v.Templates, func(t adminapi.Template) bool { return t.Code == code })
 }
 
 // firstOf returns at most n entries of a list, and the number of the others.
@@ -60,19 +66,20 @@ type connections struct {
 	hosts    map[string]bool
 }
 
-// addConnections adds the column that says who is connected. It omits the column if the node
-// cannot list the sessions.
-func (t *accountsTable) addConnections(r *request) {
+// addConnections adds the columns of the page Accounts. It omits them if the node cannot list the
+// sessions.
+func (table *accountsTable) addConnections(r *request) {
 	answer, err := adminapi.ListBinds.Call(r.Context(), shared{r, statusInterval}, adminapi.Empty{}, nil)
-	if err != nil {
+	if table.Detailed = err == nil; err != nil {
 		return
 	}
-	t.Connections = map[string]*connections{}
-	for _, row := range t.Rows {
-		t.Connections[row.Name] = &connections{Sessions: map[string]int{}, HTTP: row.HTTP, hosts: map[string]bool{}}
+	shown := map[string]*connections{}
+	for _, row := range table.Rows {
+		c := &table.Accounts[row.Name].Connections
+		c.Sessions, c.hosts, shown[row.Name] = map[string]int{}, map[string]bool{}, c
 	}
 	for _, b := range answer.Binds {
-		c := t.Connections[b.Account]
+		c := shown[b.Account]
 		if c == nil {
 			continue
 		}
@@ -84,7 +91,7 @@ func (t *accountsTable) addConnections(r *request) {
 		c.Sessions[protocolName(b.Protocol, b.Version)]++
 		c.hosts[host] = true
 	}
-	for _, c := range t.Connections {
+	for _, c := range shown {
 		hosts, more := firstOf(slices.Sorted(maps.Keys(c.hosts)), maxShownHosts)
 		if c.Hosts = strings.Join(hosts, ", "); more > 0 {
 			c.Hosts += " " + r.t("template.more", more)

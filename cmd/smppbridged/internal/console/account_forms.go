@@ -156,7 +156,7 @@ func addAccount(r *request) error {
 		return f.showNew(r, req.Settings)
 	}
 	v := doneView{PolicyEdit: done, Heading: r.t("add.done", f.Account), Lead: r.t("add.hand_over"),
-		Links: []link{r.linkTo(accountURL(f.Account), "done.account"), r.linkTo(testURL(f.Account, ""), "test.label")}}
+		Links: []link{r.linkTo(accountURL(f.Account), "done.account"), r.linkTo(testURL(f.Account, ""), "test.label"), r.linkTo(textsURL(f.Account), "texts.label")}}
 	for _, protocol := range slices.Sorted(maps.Keys(done.Addresses)) {
 		v.Facts = append(v.Facts, fact{Label: r.t("edit.address." + protocol), Value: done.Addresses[protocol]})
 	}

@@ -5,6 +5,7 @@ import (
 	"smppbridge/bridge/billing"
 	"smppbridge/bridge/refusal"
 	"smppbridge/cmd/internal/wording"
+	"smppbridge/internal/refusals"
 	"smppbridge/store/journal"
 )
 
@@ -13,11 +14,13 @@ type limitRow struct {
 	Name, Used, Limit string
 	URL               string // optional link to the messages that count towards the limit
 	Percent           int    // used share of the limit, from 0 to 100
+	isQuota           bool   // waiting a moment does not help a client at this limit
 }
 
 func limitRows(r *request, a *accounts.Account) (rows []limitRow) {
 	for _, l := range a.Limits {
 		row := newLimitRow(r.t("limit."+l.Name, l.Cap, a.Rate), l.Used, l.Limit)
+		row.isQuota = refusals.ClassOf(l.Name) == refusals.Lost
 		if l.Used > 0 && l.Name == refusal.DailyQuota.Name {
 			row.URL = messagesURL(journal.Filter{Account: a.SystemID, Since: journal.DayOf(r.now).Start()})
 		} else if l.Used > 0 && l.Name == refusal.Window.Name {
@@ -29,6 +32,7 @@ func limitRows(r *request, a *accounts.Account) (rows []limitRow) {
 		if u.Budget > 0 {
 			row := newLimitRow(r.t(key), uint64(max(u.Spent, 0)), uint64(u.Budget))
 			row.Used, row.Limit = r.currency().Total(u.Spent), r.currency().Price(u.Budget)
+			row.isQuota = true
 			rows = append(rows, row)
 		}
 	}

@@ -13,6 +13,7 @@ import (
 type refusedView struct {
 	refused.Page
 	Account, Title, Older string
+	NextStep              string // for a list of one reason
 	Before                time.Time
 }
 
@@ -51,6 +52,9 @@ func refusedPage(r *request) (err error) {
 	view := refusedView{Page: found, Account: q.Account, Title: r.t("traffic.refused"), Before: q.Before}
 	if q.Account != "" {
 		view.Title = r.t("refused.title", q.Account)
+	}
+	if q.Reason != "" && len(found.Refused) > 0 {
+		view.NextStep = r.words.RefusalNextStep(found.Refused[0])
 	}
 	if view.Next != "" {
 		view.Older = refusedURL(q.Account, q.Reason, view.Since, q.Before) + "&after=" + url.QueryEscape(view.Next)

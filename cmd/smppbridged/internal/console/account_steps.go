@@ -110,7 +110,7 @@ func (v *textsView) caveats(r *request) (notes []string) {
 	report, err := adminapi.GetAccount.Call(r.Context(), r, adminapi.Empty{}, url.Values{"brief": {"true"}}, v.Account)
 	if err != nil {
 		notes = append(notes, r.faultOf(err).Text)
-	} else if a := report.Accounts[0]; accountStatus(a.Pause, a.Blocked) != "" {
+	} else if a := report.Accounts[0]; a.Pause != nil || usedUpLimit(a.Blocked) != "" {
 		notes = append(notes, r.t("move.stopped"))
 	}
 	if v.DryRun {

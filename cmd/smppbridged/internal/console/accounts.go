@@ -1,80 +1,173 @@
 package console
 
 import (
+	"slices"
 	"strings"
 	"time"
 
 	"smppbridge/bridge/policy"
 	"smppbridge/cluster/gather"
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/internal/refusals"
 	"smppbridge/store/journal"
 )
 
 type accountsView struct {
 	accountsTable
+	Verdict  verdict // has no sentence if no account is in trouble
 	Problems problemList
 	Add      link
 }
 
-func accountsPage(r *request) error {
-	problems := r.problems().under("/accounts")
-	table, err := newAccountsTable(r, r.lastHour(journal.Filter{}), problems.plain(), strings.TrimSpace(r.FormValue("name")), maxRankedRows)
-	if err != nil {
+func accountsPage(r *request) (err error) {
+	t := newTrouble(r.problems().under("/accounts"), r.recentRefusals(""))
+	v := accountsView{Add: r.linkTo("/accounts/new/form", "add.label")}
+	v.Search = strings.TrimSpace(r.FormValue("name"))
+	if err := v.fill(r, t, r.lastHour(journal.Filter{}), t.refused, maxRankedRows); err != nil {
 		return err
 	}
-	table.addConnections(r)
-	v := accountsView{table, problems, r.linkTo("/accounts/new/form", "add.label")}
+	v.addConnections(r)
+	t.exists = v.has
+	v.Verdict, v.Problems = t.worst(r)
 	return r.render(page{Template: "accounts.html", Title: r.t("nav.accounts"), Refresh: everyMinute, View: v})
 }
 
 // An accountsTable is the data for the HTML template "accounts-table".
 type accountsTable struct {
 	ranking
+	Accounts     map[string]*accountRow // all accounts, also those that Rows omits
+	Worst        state                  // of the accounts that need attention
+	Detailed     bool                   // the table has the columns of the page Accounts
 	Unanswered   []gather.Unanswered
 	RefusedSince time.Time
-	Connections  map[string]*connections // by account; nil omits the column
+}
+
+// An accountRow has the cells that a rankedRow lacks.
+type accountRow struct {
+	State       state
+	Word        string       // a translation key
+	Refusals    linkedNumber // in the table's period
+	Lost        bool         // some of those refusals are lost
+	Outbox      int
+	Connections connections
 }
 
 // accountSummaries is the subset of accounts.Report that the table needs. With thousands of
 // accounts, decoding only these fields is faster.
 type accountSummaries struct {
-	Accounts []struct {
-		SystemID string        `json:"system_id"`
-		Blocked  []string      `json:"blocked"`
-		Pause    *policy.Pause `json:"pause"`
-		Outbox   int           `json:"outbox"`
-		Refused  int           `json:"refused"`
-		HTTP     bool          `json:"http"`
-	} `json:"accounts"`
+	Accounts     []accountSummary    `json:"accounts"`
 	Unanswered   []gather.Unanswered `json:"unanswered"`
 	RefusedSince time.Time           `json:"refused_since"`
 }
 
-// newAccountsTable lists the accounts whose names contain the search text. Accounts with
-// problems come first. Messages are counted from period.Since to period.Before. The other
-// fields of period must be empty.
-func newAccountsTable(r *request, period journal.Filter, problems []adminapi.Problem, search string, limit int) (accountsTable, error) {
+type accountSummary struct {
+	SystemID string        `json:"system_id"`
+	Blocked  []string      `json:"blocked"`
+	Pause    *policy.Pause `json:"pause"`
+	DryRun   bool          `json:"dry_run"`
+	Outbox   int           `json:"outbox"`
+	Refused  int           `json:"refused"`
+	HTTP     bool          `json:"http"`
+}
+
+// fill lists the accounts whose names contain table.Search, the worst first. The states are those of
+// the present. The figures are those from period.Since to period.Before, whose other fields must be empty.
+func (table *accountsTable) fill(r *request, t trouble, period journal.Filter, refused refusalCounts, limit int) error {
 	list := adminapi.Operation[adminapi.Empty, accountSummaries](adminapi.ListAccounts)
 	report, err := list.Call(r.Context(), shared{r, everyMinute}, adminapi.Empty{}, nil)
 	if err != nil {
-		return accountsTable{}, err
+		return err
 	}
-	table := accountsTable{ranking: ranking{Search: search}, Unanswered: report.Unanswered, RefusedSince: report.RefusedSince}
+	table.Unanswered, table.RefusedSince = report.Unanswered, report.RefusedSince
+	table.Accounts, table.Worst = map[string]*accountRow{}, stateNeedsYou
+	states := newAccountStates(r, t)
 	for _, a := range report.Accounts {
-		table.Rows = append(table.Rows, &rankedRow{Name: a.SystemID, Status: accountStatus(a.Pause, a.Blocked), Refused: a.Refused, Outbox: a.Outbox, HTTP: a.HTTP})
+		row := &accountRow{Outbox: a.Outbox, Connections: connections{HTTP: a.HTTP}}
+		ranked := &rankedRow{Name: a.SystemID, Refused: a.Refused}
+		row.State, row.Word = states.of(r, a)
+		if row.State == stateLost || row.State == stateNeedsYou {
+			// A serious problem ranks above a few refused numbers.
+			problem := states.problems[a.SystemID]
+			ranked.Status, ranked.Serious = row.Word, problem != nil && problem.Serious
+		}
+		if row.State == stateLost {
+			table.Worst = stateLost
+		}
+		table.Accounts[a.SystemID], table.Rows = row, append(table.Rows, ranked)
 	}
-	table.rank(r, adminapi.KindAccount, period, problems, limit)
-	return table, nil
+	table.rank(r, adminapi.KindAccount, period, nil, limit)
+	for _, shown := range table.Rows {
+		row, sum := table.Accounts[shown.Name], refused.Of(shown.Name)
+		row.Refusals.Text, row.Lost = r.refusalNumber(sum.All(), sum.AtLeast), sum.Lost > 0
+		if sum.All() > 0 {
+			row.Refusals.URL = refusedURL(shown.Name, "", period.Since, period.Before)
+		}
+	}
+	return nil
 }
 
-// accountStatus returns a translation key that says why the account cannot send, or "" if it
-// can send.
-func accountStatus(pause *policy.Pause, blocked []string) string {
-	switch {
-	case pause != nil:
-		return "pause.state"
-	case len(blocked) > 0:
-		return "account.blocked"
+// has reports whether the policy has an account. If the table could not be filled, it assumes so.
+func (table *accountsTable) has(account string) bool {
+	return table.Accounts == nil || table.Accounts[account] != nil
+}
+
+// accountStates holds what decides the states of all accounts.
+type accountStates struct {
+	trouble  trouble
+	problems map[string]*problemRow    // each account's worst
+	lost     map[string]refusals.Group // each account's largest
+	moving   []string
+}
+
+func newAccountStates(r *request, t trouble) accountStates {
+	s := accountStates{t, map[string]*problemRow{}, map[string]refusals.Group{}, r.movingAccounts()}
+	for _, p := range slices.Backward(t.problems.Rows) {
+		if p.Kind == adminapi.KindAccount {
+			s.problems[p.Object] = &p
+		}
 	}
-	return ""
+	for _, g := range slices.Backward(t.lost) {
+		s.lost[g.Account] = g
+	}
+	return s
+}
+
+// of returns an account's state, and the translation key of its word.
+func (s accountStates) of(r *request, a accountSummary) (state, string) {
+	problem := s.problems[a.SystemID]
+	lost, hasLost := s.lost[a.SystemID]
+	switch {
+	case a.Pause != nil && problem != nil:
+		return problem.State(), "pause.state"
+	case a.Pause != nil:
+		return stateNeedsYou, "pause.state"
+	case problem != nil && (problem.Serious || !hasLost):
+		return problem.State(), s.trouble.cureFor(r, problem).word("problems." + problem.Severity)
+	case hasLost:
+		return stateLost, r.refusalCure(lost).word("trouble.refused")
+	case usedUpLimit(a.Blocked) != "":
+		return stateNeedsYou, "trouble.limits"
+	case a.DryRun:
+		return stateWaits, "account.dry_run"
+	case slices.Contains(s.moving, a.SystemID):
+		return stateWaits, "account.moving"
+	case s.trouble.problemsUnknown() || s.trouble.refused.Of(a.SystemID).AtLeast:
+		return stateWaits, "check.unknown"
+	}
+	return stateFine, "account.healthy"
+}
+
+// word returns the translation key for the trouble that a cure ends.
+func (c cure) word(fallback string) string {
+	if c.topic == "" {
+		return fallback
+	}
+	return "trouble." + string(c.topic)
+}
+
+// movingAccounts returns the accounts that have uploaded texts.
+func (r *request) movingAccounts() []string {
+	// The call is not shared, because it reads only a few records of this node. A page is usable without it.
+	uploads, _ := adminapi.ListUploads.Call(r.Context(), r, adminapi.Empty{}, nil)
+	return uploads.Accounts
 }

@@ -46,6 +46,7 @@ type Config struct {
 type Console struct {
 	cfg       Config
 	mux       *http.ServeMux
+	roles     map[string]adminapi.Role // the least role for each pattern of mux
 	templates map[audience]*template.Template
 	assets    map[string]string // URL of each asset, keyed by file extension
 	cache     queryCache
@@ -71,7 +72,7 @@ func New(cfg Config) (*Console, error) {
 	if err != nil {
 		return nil, fmt.Errorf("load the console: %w", err)
 	}
-	c := &Console{cfg: cfg, mux: http.NewServeMux(), templates: templates, drafting: make(chan struct{}, 1)}
+	c := &Console{cfg: cfg, mux: http.NewServeMux(), roles: map[string]adminapi.Role{}, templates: templates, drafting: make(chan struct{}, 1)}
 	c.addAssets()
 	c.addPages()
 	c.addFormPages()
@@ -119,6 +120,7 @@ func setPageHeaders(w http.ResponseWriter) {
 
 // handle registers a page.
 func (c *Console) handle(pattern string, need adminapi.Role, show func(*request) error) {
+	c.roles[pattern] = need
 	c.mux.Handle(pattern, c.serve(need, show))
 }
 

@@ -19,12 +19,18 @@ const newUntil = 100
 type firstSteps struct {
 	Steps     []firstStep // empty if none remains
 	Remaining int
+	Move      link
 	Asked     string // the routes whose reports come only by asking
 }
 
 type firstStep struct {
 	Name, URL string
 	Done      bool
+}
+
+// next returns the first step that is not done. One must remain.
+func (v firstSteps) next() firstStep {
+	return v.Steps[slices.IndexFunc(v.Steps, func(s firstStep) bool { return !s.Done })]
 }
 
 // firstSteps returns nothing if the node cannot answer, because Overview then has worse to report.
@@ -57,6 +63,7 @@ func (r *request) firstSteps() (v firstSteps) {
 		{"reports", "/manual/start.md#delivery-reports", reported},
 		{"user", "/manual/access.md", r.caller.LoggedIn},
 	}
+	v.Move = link{r.t("texts.label"), "/move", r.mayOpen("/move")}
 	for _, s := range steps {
 		if !s.Done {
 			v.Steps, v.Remaining = steps, v.Remaining+1

@@ -1,7 +1,6 @@
 package console
 
 import (
-	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/wording"
 	"smppbridge/store/journal"
 )
@@ -11,12 +10,11 @@ import (
 const overviewRows = 5
 
 type overviewView struct {
-	Answer             string
+	Verdict            verdict
+	Problems           problemList // those that the verdict does not name
 	Updated            string
 	Stopped            bool // whether the user has turned automatic updates off
 	StopURL, ResumeURL string
-	CanOperate         bool
-	Problems           problemList
 	FirstSteps         firstSteps
 	Traffic            traffic
 	Accounts           accountsTable
@@ -32,42 +30,89 @@ func overviewPage(r *request) error {
 	if err != nil {
 		return err
 	}
-	v := overviewView{Updated: wording.FormatClock(r.now), Stopped: r.FormValue("updates") == "off", Problems: r.problems()}
+	v := overviewView{Updated: wording.FormatClock(r.now), Stopped: r.FormValue("updates") == "off"}
 	v.StopURL, v.ResumeURL = "/"+linkWith(when.parameters(), "updates", "off"), "/?"+when.parameters().Encode()
-	accountRows := maxRankedRows
+	t, accountRows := newTrouble(r.problems(), r.recentRefusals("")), maxRankedRows
 	if !r.caller.IsLimited() {
-		if v.Nodes, err = r.nodeTable(v.Problems); err != nil {
+		if v.Nodes, err = r.nodeTable(t.problems); err != nil {
 			return err
 		}
-		v.FirstSteps, v.Routes, accountRows = r.firstSteps(), r.routeTable(v.Problems), overviewRows
+		v.FirstSteps, v.Routes, accountRows = r.firstSteps(), r.routeTable(t.problems), overviewRows
 		v.Routes.Rows = v.Routes.Rows[:min(len(v.Routes.Rows), overviewRows)]
 	}
-	v.CanOperate = r.canOperate()
 	v.Traffic = r.traffic(when, journal.Filter{})
-	v.Traffic.markFigures(v.Problems)
-	var problems []adminapi.Problem
-	for _, p := range v.Problems.Rows {
-		problems = append(problems, p.Problem)
+	v.Traffic.markFigures(t.problems)
+	v.AccountsError = v.Accounts.fill(r, t, v.Traffic.Filter, v.Traffic.Refused, accountRows)
+	t.exists = v.Accounts.has
+	if v.Verdict, v.Problems = t.worst(r); v.Verdict.Sentence == "" {
+		v.Verdict = v.withoutTrouble(r, t)
 	}
-	v.Accounts, v.AccountsError = newAccountsTable(r, v.Traffic.Filter, problems, "", accountRows)
-	if r.caller.IsLimited() {
+	if v.Verdict.IsTitle = true; r.caller.IsLimited() {
 		v.Accounts.addConnections(r)
-	}
-	switch {
-	case len(v.Problems.Rows) > 0:
-		v.Answer = r.t("overview.problems", len(v.Problems.Rows))
-	case v.Problems.Failed || v.Problems.Unanswered != "" || v.Nodes.Up < v.Nodes.Total || v.Routes.Unknown:
-		v.Answer = r.t("overview.unknown")
-	case r.caller.IsLimited():
-		v.Answer = r.t("overview.own_well")
-	case v.FirstSteps.Remaining > 0:
-		v.Answer = r.t("steps.heading", v.FirstSteps.Remaining)
-	default:
-		v.Answer = r.t("overview.well")
+	} else {
+		v.Verdict.Checks = v.checks(r, t)
 	}
 	p := page{Template: "overview.html", Title: r.t("nav.overview"), View: v}
 	if !v.Stopped {
 		p.Refresh = statusInterval
 	}
 	return r.render(p)
+}
+
+func (v *overviewView) withoutTrouble(r *request, t trouble) (answer verdict) {
+	switch {
+	case t.problemsUnknown() || v.Nodes.Up < v.Nodes.Total || v.Routes.Unknown || v.AccountsError != nil:
+		answer = verdict{State: stateNeedsYou, Sentence: r.t("overview.unknown")}
+		r.leadTo(&answer, link{r.t("cure.nodes"), "/nodes", r.mayOpen("/nodes")})
+	case v.Accounts.Troubled > 0: // A limit is used up, but no submit has been refused yet.
+		answer = verdict{State: stateNeedsYou, Sentence: r.t("accounts.troubled", v.Accounts.Troubled, v.Accounts.Total)}
+		r.suggest(&answer, "done.account", accountURL(v.Accounts.Rows[0].Name))
+	case v.FirstSteps.Remaining > 0:
+		next := v.FirstSteps.next()
+		answer = verdict{State: stateReady, Sentence: r.t("steps.heading", v.FirstSteps.Remaining), Detail: r.t("steps.lead")}
+		r.leadTo(&answer, link{r.t("steps." + next.Name), next.URL, r.mayOpen(next.URL)})
+	default:
+		sentence := "overview.well"
+		if r.caller.IsLimited() {
+			sentence = "overview.own_well"
+		}
+		answer = t.well(r, sentence)
+		answer.Quiet = true
+		r.suggest(&answer, "test.label", "/test")
+	}
+	return answer
+}
+
+// checks gives one line each to the accounts, templates, routes and nodes.
+func (v *overviewView) checks(r *request, t trouble) []verdictCheck {
+	check := func(section, fine string) verdictCheck {
+		c := verdictCheck{State: stateFine, Name: r.t("nav." + section), Word: fine, URL: "/" + section}
+		if own := t.problems.under(c.URL); len(own.Rows) > 0 {
+			c.State, c.Word = own.Rows[0].State(), r.t("check.problems", len(own.Rows))
+		} else if t.problemsUnknown() {
+			c.State, c.Word = stateWaits, r.t("check.unknown")
+		}
+		return c
+	}
+	accounts, templates := check("accounts", r.t("check.all_fine", v.Accounts.Total)), check("templates", r.t("check.no_problem"))
+	routes, nodes := check("routes", r.t("check.all_work", v.Routes.Total)), check("nodes", r.t("check.all_run", v.Nodes.Total))
+	switch {
+	case v.Accounts.Troubled > 0:
+		accounts.State, accounts.Word = v.Accounts.Worst, r.t("check.troubled", v.Accounts.Troubled)
+	case accounts.State == stateFine && (v.AccountsError != nil || t.refused.Total.AtLeast):
+		accounts.State, accounts.Word = stateWaits, r.t("check.unknown")
+	}
+	switch {
+	case v.Routes.Unknown:
+		routes.State, routes.Word = stateWaits, r.t("check.unknown")
+	case v.Routes.Working < v.Routes.Total:
+		routes.Word = r.t("check.some_work", v.Routes.Working, v.Routes.Total)
+		if routes.State != stateLost {
+			routes.State = stateNeedsYou
+		}
+	}
+	if v.Nodes.Up < v.Nodes.Total {
+		nodes.State, nodes.Word = stateLost, r.t("check.some_run", v.Nodes.Up, v.Nodes.Total)
+	}
+	return []verdictCheck{accounts, templates, routes, nodes}
 }

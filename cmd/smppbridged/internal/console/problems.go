@@ -27,8 +27,17 @@ type problemRow struct {
 	Sentence, NextStep, URL string
 	Start, End              string
 	Serious                 bool
-	Here                    bool  // URL is the page that shows the problem, or is closed to the user
-	Cure                    *link // a page that leads to the cure, if the user may open it
+	Here                    bool   // URL is the page that shows the problem, or is closed to the user
+	Runbook                 string // is empty for refusals, which are no entry of the catalogue
+	Cure                    cure
+}
+
+// State returns the state that shows the problem's severity.
+func (p problemRow) State() state {
+	if p.Serious {
+		return stateLost
+	}
+	return stateNeedsYou
 }
 
 // problems returns the problems of the cluster. A failed query only sets problemList.Failed, so
@@ -57,13 +66,7 @@ func (r *request) problemRow(p adminapi.Problem) problemRow {
 		Start: wording.MinuteOnDay(p.Since, r.now), End: wording.MinuteOnDay(p.RecoveredAt, r.now)}
 	row.Sentence, row.NextStep = p.In(r.words.Code)
 	row.Here = row.URL == r.URL.EscapedPath() || !r.audience().offers(row.URL)
-	switch {
-	case !r.canOperate() || r.caller.IsLimited():
-	case row.Alert.Effect == alerts.TextsNeedMapping:
-		row.Cure = new(r.linkTo(refusedTextsURL(p.Object), "texts.label"))
-	case row.Alert.Effect == alerts.TextsWait:
-		row.Cure = new(r.linkTo(keptURL(p.Object), "kept.label"))
-	}
+	row.Runbook, row.Cure = runbookURL(row.Alert), r.cureOf(row.Alert.Cure, p)
 	return row
 }
 

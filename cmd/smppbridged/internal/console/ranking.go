@@ -34,9 +34,8 @@ type rankedRow struct {
 	Serious bool
 	tally
 
-	Refused, Outbox int    // only for an account
-	HTTP            bool   // only for an account
-	Title, Text     string // only for a template
+	Refused     int    // in the last 24 hours; only for an account
+	Title, Text string // only for a template
 }
 
 // rank adds message counts and problems to the rows. Then it filters, sorts and truncates the

@@ -111,7 +111,7 @@ func TestLongListsAreCut(t *testing.T) {
 		serve func(*request) error
 		want  map[string]int // number of matches of each regular expression
 	}{
-		{overviewPage, map[string]int{`>a\d+<`: 5, `>route\d+<`: 5, ">Runbook<": 20, "over dim": 20, "And 3 more": 1}},
+		{overviewPage, map[string]int{`>a\d+<`: 5, `>route\d+<`: 5, ">Runbook<": 20, "over dim": 20, "And 2 more": 1}},
 		{accountsPage, map[string]int{`>a\d+<`: 100, "shows 100 of 101": 1}},
 		{routesPage, map[string]int{`>route\d+<`: 100, `q\d+`: 100, "And 3 more. Use": 1, "And 4 more": 1}},
 		{templatesPage, map[string]int{`>T\d+`: 100, "shows 100 of 102": 1, `>U\d+`: 100, "And 5 more": 1, `>sign\d+`: 100, "and 6 more": 1}},

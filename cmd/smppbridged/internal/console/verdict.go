@@ -23,11 +23,13 @@ type verdict struct {
 	Sentence string
 	Detail   string   // the second line
 	Links    []link   // follow Detail
+	Aside    string   // a grey remark after Links, such as a time
 	Lines    []string // further lines
 	Button   *link    // leads to the cure
 	Panel    *panel   // is the cure; set its Primary
 	Ask      string   // tells a user who may not open the cure whom to ask
 	Checks   []verdictCheck
+	Quiet    bool // the button is not blue, because nothing has to be done
 	IsTitle  bool // the page has no other h1
 }
 

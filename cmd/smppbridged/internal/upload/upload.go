@@ -136,6 +136,16 @@ func (s *Service) Find(ctx context.Context, account string) (*Record, error) {
 	return nil, err
 }
 
+// Accounts returns the accounts that have an upload, as far as this node knows. It asks no other node.
+func (s *Service) Accounts() ([]string, error) {
+	valid, _, err := s.sortRecords()
+	accounts := []string{}
+	for _, r := range valid {
+		accounts = append(accounts, r.Account)
+	}
+	return accounts, err
+}
+
 // Delete ends an account's upload, if it has one.
 func (s *Service) Delete(ctx context.Context, account string) error {
 	if err := s.sync(ctx); err != nil {

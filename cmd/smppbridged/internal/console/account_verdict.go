@@ -1,0 +1,142 @@
+package console
+
+import (
+	"slices"
+
+	"smppbridge/bridge/accounts"
+	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/alerts"
+	"smppbridge/internal/refusals"
+	"smppbridge/store/journal"
+)
+
+// idleDays is the time without a message after which an account's page suggests moving a system.
+const idleDays = 7
+
+// judge sets the verdict of an account's page, and the problems that follow it. The list has the
+// problems of the whole cluster.
+func (v *accountView) judge(r *request, all problemList) {
+	id := v.Account.SystemID
+	own := newTrouble(all.about(adminapi.KindAccount, id), r.recentRefusals(id))
+	others := all.where(func(p *problemRow) bool {
+		return stopsAccount(p) && (p.Kind != adminapi.KindTemplate || v.Client.uses(p.Object))
+	})
+	if v.Verdict, v.Problems = own.worst(r); v.Verdict.Sentence == "" {
+		v.Verdict = v.withoutTrouble(r, own, others)
+	}
+	isPause := len(own.problems.Rows) > 0 && own.problems.Rows[0].Alert.Effect == alerts.Paused
+	if isPause && v.Account.Pause != nil && v.Pause.Allowed && !v.Pause.Withheld {
+		v.Verdict.Panel, v.Verdict.Ask = &v.Pause.panel, ""
+		v.Verdict.Panel.Primary = true
+	}
+	v.Verdict.Checks = []verdictCheck{
+		own.check(r, topicConnection, connectionCheck(r, v.Account)),
+		own.check(r, topicTemplates, v.templatesCheck(r, others)),
+		own.check(r, topicLimits, v.limitsCheck(r)),
+		own.check(r, topicReceipts, receiptsCheck(r, v.Account)),
+	}
+}
+
+func (v *accountView) withoutTrouble(r *request, own trouble, others problemList) (answer verdict) {
+	a := v.Account
+	switch reason := usedUpLimit(a.Blocked); {
+	case reason != "":
+		answer = verdict{State: stateNeedsYou, Sentence: r.words.Word("refusal."+reason, reason), Detail: r.t("account.will_refuse")}
+		r.leadTo(&answer, r.refusalCure(refusals.Group{Account: a.SystemID, Reason: reason}).link)
+	case len(others.Rows) > 0:
+		answer = verdict{State: stateNeedsYou, Sentence: r.t("account.gateway"), Detail: others.Rows[0].Sentence}
+		r.suggest(&answer, "cure.overview", "/")
+	case own.problemsUnknown() || len(v.Report.Unanswered) > 0:
+		answer = verdict{State: stateWaits, Sentence: r.t("account.not_known")}
+		r.suggest(&answer, "cure.nodes", "/nodes")
+	case a.DryRun:
+		answer = verdict{State: stateWaits, Sentence: r.t("account.is_dry"), Detail: r.t("account.is_dry.how")}
+		r.suggest(&answer, "cure.policy", "/policy/edit")
+	case v.Moving:
+		answer = verdict{State: stateWaits, Sentence: r.t("account.is_moving"), Detail: r.t("account.is_moving.how")}
+		r.suggest(&answer, "cure.continue_moving", textsURL(a.SystemID))
+	case a.Bound == 0 && isIdle(r, a.SystemID):
+		answer = verdict{State: stateWaits, Sentence: r.t("account.idle", idleDays), Detail: r.t("steps.move")}
+		r.suggest(&answer, "texts.label", textsURL(a.SystemID))
+	default:
+		answer = own.well(r, "account.well")
+	}
+	return answer
+}
+
+// isIdle reports whether an account surely has no message in the last idleDays.
+func isIdle(r *request, id string) bool {
+	since := journal.DayOf(r.now).Start().AddDate(0, 0, -idleDays)
+	counts, err := r.sharedCounts(everyMinute, journal.Filter{Account: id, Since: since})
+	return err == nil && counts.Total.Accepted == 0 && len(counts.Missing) == 0
+}
+
+// usedUpLimit returns the first reason for which new submits would be lost, or "".
+func usedUpLimit(blocked []string) string {
+	for _, reason := range blocked {
+		if refusals.ClassOf(reason) == refusals.Lost {
+			return reason
+		}
+	}
+	return ""
+}
+
+// check completes one of an account's checks. A problem or refusal of its topic replaces the facts.
+func (t trouble) check(r *request, about topic, facts verdictCheck) verdictCheck {
+	facts.Name = r.t("check." + string(about))
+	found := state(t.problems.where(func(p *problemRow) bool { return p.Cure.topic == about }).Class())
+	if slices.ContainsFunc(t.lost, func(g refusals.Group) bool { return r.refusalCure(g).topic == about }) {
+		found = stateLost
+	}
+	if found != "" {
+		facts.State, facts.Word = found, r.t("trouble."+string(about))
+	}
+	return facts
+}
+
+func connectionCheck(r *request, a *accounts.Account) verdictCheck {
+	switch {
+	case a.Bound > 0:
+		return verdictCheck{State: stateFine, Word: r.t("check.sessions", a.Bound), URL: "#sessions"}
+	case a.HTTP:
+		return verdictCheck{State: stateFine, Word: r.t("check.http"), URL: "#client"}
+	}
+	return verdictCheck{State: stateWaits, Word: r.t("accounts.not_connected"), URL: "#client"}
+}
+
+func (v *accountView) templatesCheck(r *request, others problemList) verdictCheck {
+	troubled := others.under("/templates")
+	switch count := len(v.Client.Templates); {
+	case len(troubled.Rows) > 0:
+		return verdictCheck{State: troubled.Rows[0].State(), Word: r.t("check.problems", len(troubled.Rows)), URL: troubled.Rows[0].URL}
+	case others.Failed || v.Client.Error != nil:
+		return verdictCheck{State: stateWaits, Word: r.t("check.unknown")}
+	case count == 0:
+		return verdictCheck{State: stateWaits, Word: r.t("check.no_templates"), URL: "#client"}
+	default:
+		return verdictCheck{State: stateFine, Word: r.t("client.templates", count), URL: "#client"}
+	}
+}
+
+// limitsCheck shows the fullest limit at which submits are lost.
+func (v *accountView) limitsCheck(r *request) verdictCheck {
+	if usedUpLimit(v.Account.Blocked) != "" {
+		return verdictCheck{State: stateNeedsYou, Word: r.t("trouble.limits"), URL: "#limits"}
+	}
+	c, fullest := verdictCheck{State: stateFine, Word: r.t("check.no_quota"), URL: "#limits"}, -1
+	for _, l := range v.Limits {
+		if l.isQuota && l.Percent > fullest {
+			c.Word, fullest = r.t("check.used", l.Percent), l.Percent
+		}
+	}
+	return c
+}
+
+func receiptsCheck(r *request, a *accounts.Account) verdictCheck {
+	if a.Outbox == 0 {
+		return verdictCheck{State: stateFine, Word: r.t("check.no_receipts")}
+	}
+	waiting := r.cureOf(alerts.SeeReceipts, adminapi.Problem{Object: a.SystemID})
+	oldest := r.words.Duration(r.now.Sub(a.OutboxSince))
+	return verdictCheck{State: stateWaits, Word: r.t("check.receipts_wait", a.Outbox, oldest), URL: waiting.URL}
+}

@@ -1,0 +1,155 @@
+package console
+
+import (
+	"net/http"
+	"net/url"
+	"time"
+
+	"smppbridge/bridge/refusal"
+	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/alerts"
+	"smppbridge/internal/refusals"
+	"smppbridge/store/journal"
+)
+
+// A topic is one of an account's checks. It is a part of the keys "check." and "trouble.".
+type topic string
+
+const (
+	topicConnection topic = "connection"
+	topicTemplates  topic = "templates"
+	topicLimits     topic = "limits"
+	topicReceipts   topic = "receipts"
+)
+
+// A cure is the page on which a user ends a problem or a refusal. Its link is Allowed if the user
+// can do that.
+type cure struct {
+	link
+	topic topic // may be empty
+}
+
+// cureOf returns the page for a kind of cure, and for the object of a problem.
+func (r *request) cureOf(kind alerts.Cure, p adminapi.Problem) cure {
+	to := func(key, url string, t topic) cure { return cure{link{r.t(key), url, r.mayOpen(url)}, t} }
+	var own journal.Filter
+	if field := filterFields(&own)[p.Kind]; field != nil {
+		*field = p.Object
+	}
+	messagesIn := func(state string) string {
+		own.State = state
+		return messagesURL(own)
+	}
+	account := accountURL(p.Object)
+	switch kind {
+	case alerts.Resume:
+		return r.resumeCure(p)
+	case alerts.AddTemplates:
+		return to("cure.add_templates", refusedTextsURL(p.Object), topicTemplates)
+	case alerts.SendKept:
+		return to("cure.send_kept", keptURL(p.Object), topicTemplates)
+	case alerts.RaiseLimit:
+		return to("cure.raise_limit", account+"/settings", topicLimits)
+	case alerts.ChangeSettings:
+		return to("cure.settings", account+"/settings", "")
+	case alerts.EditPolicy:
+		return to("cure.policy", "/policy/edit", "")
+	case alerts.SeeAccount:
+		return to("done.account", account, "")
+	case alerts.SeeLimits:
+		return to("cure.limits", account+"#limits", topicLimits)
+	case alerts.SeeLogins:
+		return to("cure.logins", account+"#faults", topicConnection)
+	case alerts.SeeRefusals:
+		return to("cure.refusals", account+"/refused", "")
+	case alerts.SeeReceipts:
+		return to("cure.receipts", messagesURL(journal.Filter{Account: p.Object, Receipt: "waiting", Since: allDays}), topicReceipts)
+	case alerts.SeeWaiting:
+		own.Since = allDays // A message can wait for days.
+		return to("cure.waiting", messagesIn(journal.StateOpen), "")
+	case alerts.SeeFailed:
+		return to("cure.failed", messagesIn(journal.StateFailed), "")
+	case alerts.SeeUnknown:
+		return to("cure.unknown", messagesIn(journal.StateUnknown), "")
+	case alerts.SeeCosts:
+		return to("cure.costs", statisticsURL(period{Name: periodMonth}, own), topicLimits)
+	case alerts.SeeTemplates:
+		if p.Kind == adminapi.KindTemplate {
+			return to("cure.template", templateURL(p.Object), topicTemplates)
+		}
+		return to("cure.templates", "/templates", topicTemplates)
+	case alerts.SeeVersions:
+		return to("cure.versions", "/policy", "")
+	case alerts.SeeNodes:
+		return to("cure.nodes", "/nodes", "")
+	}
+	return to("cure.runbook", runbookURL(alerts.Of(p.Name)), "")
+}
+
+func runbookURL(a *alerts.Alert) string { return "/manual/" + a.Runbook() }
+
+// resumeCure leads to the page that says who has paused the object, and why.
+func (r *request) resumeCure(p adminapi.Problem) cure {
+	c := cure{link: link{r.t("cure.resume"), pausedObjectURL(p.Kind, p.Object), r.canOperate()}}
+	if p.Kind == adminapi.KindCluster { // Only smppctl ends this pause.
+		c = r.cureOf(alerts.ReadRunbook, p)
+	}
+	if r.caller.IsLimited() {
+		pauses, _ := pausesOf(r, p.Kind) // Without an answer, the account's page tells.
+		c.Allowed = r.canOperate() && !newPausePanel(r, p.Kind, p.Object, pauses[p.Object]).Withheld
+	}
+	return c
+}
+
+// refusalCure returns the cure for a group of refused submits. If the gateway has no setting for
+// their reason, it is their list, which has the details for the client's team.
+func (r *request) refusalCure(g refusals.Group) cure {
+	account := adminapi.Problem{Kind: adminapi.KindAccount, Object: g.Account}
+	switch g.Reason {
+	case "no_template":
+		return r.cureOf(alerts.AddTemplates, account)
+	case refusal.Withdrawn.Name:
+		return r.cureOf(alerts.SeeTemplates, account)
+	case refusal.DailyQuota.Name, refusal.Budget.Name:
+		return r.cureOf(alerts.RaiseLimit, account)
+	case refusal.Cap.Name:
+		return cure{r.cureOf(alerts.EditPolicy, account).link, topicLimits}
+	case "overloaded", "unavailable":
+		return r.cureOf(alerts.SeeNodes, account)
+	}
+	return r.refusalList(g)
+}
+
+func (r *request) refusalList(g refusals.Group) cure {
+	return cure{link: link{r.t("cure.refusals"), refusedURL(g.Account, g.Reason, g.First.Truncate(time.Minute), time.Time{}), true}}
+}
+
+// mayOpen reports whether the user's role and accounts allow a page.
+func (r *request) mayOpen(target string) bool {
+	to, err := url.Parse(target)
+	if err != nil {
+		return false
+	}
+	_, pattern := r.console.mux.Handler(&http.Request{Method: http.MethodGet, URL: to})
+	need := r.console.roles[pattern] // The manual needs none.
+	return need == adminapi.None || r.caller.Role >= need && r.audience().offers(target)
+}
+
+// leadTo gives a verdict its button, or tells the user whom to ask. A page has no button to itself.
+func (r *request) leadTo(v *verdict, cure link) {
+	switch {
+	case !cure.Allowed && r.caller.IsLimited():
+		v.Ask = r.t("cure.ask_gateway")
+	case !cure.Allowed:
+		v.Ask = r.t("cure.ask_role")
+	case cure.URL != r.URL.EscapedPath():
+		v.Button = &cure
+	}
+}
+
+// suggest gives a verdict a button that nobody has to press, if the user may open its page.
+func (r *request) suggest(v *verdict, key, url string) {
+	if r.mayOpen(url) {
+		v.Button = &link{r.t(key), url, true}
+	}
+}

@@ -1,0 +1,120 @@
+package console
+
+import (
+	"slices"
+
+	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/alerts"
+	"smppbridge/cmd/internal/wording"
+	"smppbridge/internal/refusals"
+)
+
+// A trouble has the problems of a page, and the refusals of the last hour.
+type trouble struct {
+	problems problemList
+	refused  refusalCounts
+	// lost has the refusals that no client repeats and nobody intends, the most frequent first.
+	lost []refusals.Group
+	// exists reports whether the policy still has an account. Nil means that it has all.
+	exists func(account string) bool
+}
+
+func newTrouble(problems problemList, refused refusalCounts) trouble {
+	lost := slices.DeleteFunc(slices.Clone(refused.Groups), func(g refusals.Group) bool { return g.Class != refusals.Lost })
+	return trouble{problems: problems, refused: refused, lost: lost}
+}
+
+// problemsUnknown reports whether the list of problems may be incomplete.
+func (t trouble) problemsUnknown() bool { return t.problems.Failed || t.problems.Unanswered != "" }
+
+// worst makes a verdict of the first problem, or else of the refusals. It also returns the rest,
+// for the HTML template "problems". Without any trouble, the verdict has no sentence.
+func (t trouble) worst(r *request) (v verdict, rest problemList) {
+	rest = t.problems
+	rest.Rows = slices.Clone(rest.Rows)
+	for i := range rest.Rows {
+		rest.Rows[i].Cure = t.cureFor(r, &rest.Rows[i])
+	}
+	refusal, named := t.refusalRow(r, rest.Rows)
+	if len(rest.Rows) == 0 && !named {
+		return v, rest
+	}
+	first := refusal
+	if len(rest.Rows) > 0 {
+		first, rest.Rows = rest.Rows[0], rest.Rows[1:]
+		if named {
+			rest.Rows = slices.Insert(rest.Rows, 0, refusal)
+		}
+	}
+	v = verdict{State: first.State(), Sentence: first.Sentence, Detail: first.NextStep}
+	r.leadTo(&v, first.Cure.link)
+	if !first.Here && first.URL != first.Cure.URL {
+		v.Links = append(v.Links, link{Label: r.t("problems.details"), URL: first.URL})
+	}
+	if first.Runbook != "" && (v.Button == nil || v.Button.URL != first.Runbook) {
+		v.Links = append(v.Links, link{Label: r.t("problems.manual"), URL: first.Runbook})
+	}
+	if first.Start != "" {
+		v.Aside = r.t("problems.since", first.Start)
+	}
+	return v, rest
+}
+
+// cureFor refines the cure of a problem about refusals, if the last hour shows their reason.
+func (t trouble) cureFor(r *request, p *problemRow) cure {
+	if p.Alert.Cure == alerts.SeeRefusals {
+		if i := slices.IndexFunc(t.lost, func(g refusals.Group) bool { return g.Account == p.Object }); i >= 0 {
+			return r.refusalCure(t.lost[i])
+		}
+	}
+	return p.Cure
+}
+
+// refusalRow counts the lost refusals, and names the largest group to whose cure no problem leads.
+// It returns false if there is none.
+func (t trouble) refusalRow(r *request, problems []problemRow) (problemRow, bool) {
+	for _, g := range t.lost {
+		c := r.refusalCure(g)
+		if slices.ContainsFunc(problems, func(p problemRow) bool { return p.Cure.URL == c.URL }) {
+			continue
+		}
+		total, reason := t.refused.Total, r.words.Word("refusal."+g.Reason, g.Reason)
+		first, last := wording.MinuteOnDay(g.First, r.now), wording.MinuteOnDay(g.Last, r.now)
+		row := problemRow{Serious: true, Sentence: r.t("refusals.sentence", total.Lost), URL: accountURL(g.Account), Cure: c}
+		if total.AtLeast {
+			row.Sentence = r.t("refusals.at_least", total.Lost)
+		}
+		if row.NextStep = r.t("refusals.whose", g.Account, reason); len(t.lost) > 1 {
+			row.NextStep = r.t("refusals.part", g.Count, g.Account, reason)
+		}
+		when := r.t("refusals.between", first, last)
+		if first == last {
+			when = r.t("refusals.at", last)
+		}
+		row.NextStep = r.t("refusals.detail", row.NextStep, when)
+		row.Here = accountURL(g.Account) == r.URL.EscapedPath()
+		if t.exists != nil && !t.exists(g.Account) {
+			row.Cure, row.Here = r.refusalList(g), true
+		}
+		return row, true
+	}
+	return problemRow{}, false
+}
+
+// well returns the verdict for a page without any trouble. Only complete counts show that no
+// submit was refused.
+func (t trouble) well(r *request, key string) verdict {
+	switch total := t.refused.Total; {
+	case total.AtLeast:
+		return verdict{State: stateWaits, Sentence: r.t("refusals.unknown"), Detail: r.t("refusals.unknown_why")}
+	case total.All() > 0:
+		return verdict{State: stateFine, Sentence: r.t(key), Detail: r.t("refusals.harmless")}
+	}
+	return verdict{State: stateFine, Sentence: r.t(key), Detail: r.t("refusals.none")}
+}
+
+// stopsAccount reports whether a problem that is about no account may keep an account's messages
+// from their phones.
+func stopsAccount(p *problemRow) bool {
+	return p.Kind != adminapi.KindAccount && (p.Serious || p.Alert.Effect == alerts.Paused)
+}

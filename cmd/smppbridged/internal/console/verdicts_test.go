@@ -1,0 +1,331 @@
+package console
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"html"
+	"net/http"
+	"net/http/httptest"
+	"net/url"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"smppbridge/bridge/refusal"
+	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/alerts"
+	"smppbridge/cmd/internal/wording"
+	"smppbridge/cmd/manual"
+	"smppbridge/cmd/smppbridged/internal/access"
+	"smppbridge/configs"
+	"smppbridge/internal/refusals"
+)
+
+var (
+	operator        = access.Caller{Role: adminapi.Operate, LoggedIn: true}
+	viewer          = access.Caller{Role: adminapi.View, LoggedIn: true}
+	limitedOperator = access.Caller{Role: adminapi.Operate, LoggedIn: true, Accounts: []string{"a"}}
+)
+
+// A site describes the answers of the admin API. Its zero value is a healthy node with the account "a".
+type site struct {
+	problems adminapi.Problems
+	refused  refusals.Counts
+	account  string            // further fields of the account, each with a comma before it
+	answers  map[string]string // replace those of a healthy node, by path
+	user     access.Caller     // default: an operator
+	language string            // default: English
+}
+
+// open returns the HTML of Overview, of the list of accounts, or of the account's page.
+func (s site) open(t *testing.T, path string) string {
+	t.Helper()
+	account := `{"accounts":[{"system_id":"a"` + s.account + `}]}`
+	answers := map[string]string{
+		"/v1/accounts": account, "/v1/accounts/a": account,
+		"/v1/problems": encoded(t, s.problems), "/v1/messages/refused/count": encoded(t, s.refused),
+		"/v1/accounts/a/client": `{"templates":[{"code":"T"}]}`,
+		"/v1/messages/count":    `{"total":{"accepted":1}}`,
+		"/v1/status":            `{"store":{"NextNumber":1000}}`,
+		"/v1/cluster":           `{"members":[{"node":"n1","voter":true}]}`,
+		"/v1/routes":            `{"routes":[{"route":"r","circuit":"closed"}]}`,
+	}
+	for path, answer := range s.answers {
+		answers[path] = answer
+	}
+	r, out := requestWith(t, "", answers, http.StatusServiceUnavailable)
+	r.Method, r.URL.Path = http.MethodGet, path
+	r.words = wording.ForConsole()[cmp.Or(s.language, wording.English)]
+	if r.caller = s.user; s.user.Role == adminapi.None {
+		r.caller = operator
+	}
+	show := map[string]func(*request) error{"/": overviewPage, "/accounts": accountsPage, "/accounts/a": accountPage}[path]
+	if err := show(r); err != nil {
+		t.Fatal(err)
+	}
+	return out.Body.String()
+}
+
+func encoded(t *testing.T, v any) string {
+	text, err := json.Marshal(v)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(text)
+}
+
+var (
+	verdictHeader = regexp.MustCompile(`(?s)<section class="verdict .*?</header>`)
+	drawing       = regexp.MustCompile(`<svg.*?</svg>`)
+	verdictButton = regexp.MustCompile(`<a class="btn go big" href="([^"]*)">([^<]*)`)
+	checkOfPage   = regexp.MustCompile(`<li><(?:a|div) class="(\w+)"[^>]*><svg.*?</svg><b>(.*?)</b> <span>(.*?)</span>`)
+	stateOfRow    = regexp.MustCompile(`>a</a></th><td><span class="badge (\w+)"><svg.*?</svg>(.*?)</span>`)
+	untranslated  = regexp.MustCompile(`\b(cure|check|trouble|refusals?|problems?|accounts?)\.[a-z_]+|\{\d\}`)
+)
+
+// wantTexts checks that a part of a page has each text. The prefix "!" marks a text that must be absent.
+func wantTexts(t *testing.T, what, part string, texts ...string) {
+	t.Helper()
+	for _, text := range texts {
+		if text, absent := strings.CutPrefix(text, "!"); strings.Contains(html.UnescapeString(part), text) == absent {
+			t.Errorf("%s: contains %q = %t in %s", what, text, absent, strings.Join(strings.Fields(drawing.ReplaceAllString(part, "")), " "))
+		}
+	}
+}
+
+// wantButton checks that the page's verdict has one button, and that its page exists.
+func wantButton(t *testing.T, what, page string) {
+	t.Helper()
+	header := verdictHeader.FindString(page)
+	buttons := verdictButton.FindAllStringSubmatch(header, -1)
+	if len(buttons) != 1 || untranslated.MatchString(buttons[0][2]) {
+		t.Fatalf("%s: want one button with words in\n%s", what, header)
+	}
+	to, err := url.Parse(html.UnescapeString(buttons[0][1]))
+	if err != nil {
+		t.Fatal(err)
+	}
+	r, _ := requestWith(t, "", nil, 0)
+	get, target := httptest.NewRequest(http.MethodGet, to.RequestURI(), nil), httptest.NewRecorder()
+	switch _, pattern := r.console.mux.Handler(get); {
+	case strings.HasPrefix(to.Path, "/manual/"):
+		manual.Site{Root: "/manual/"}.ServeHTTP(target, get)
+		if moved := target.Header().Get("Location"); moved != "" {
+			target = httptest.NewRecorder()
+			manual.Site{Root: "/manual/"}.ServeHTTP(target, httptest.NewRequest(http.MethodGet, moved, nil))
+		}
+	case pattern == "":
+		t.Errorf("%s: the console has no page %s", what, to)
+	case to.Fragment != "":
+		target.WriteString(site{}.open(t, to.Path))
+	}
+	if to.Fragment != "" && !strings.Contains(target.Body.String(), `id="`+to.Fragment+`"`) {
+		t.Errorf("%s: the anchor of %s does not exist", what, to)
+	}
+}
+
+func problemsOf(conditions ...*alerts.Condition) (list adminapi.Problems) {
+	for _, c := range conditions {
+		object := map[string]string{adminapi.KindAccount: "a", adminapi.KindTemplate: "T", adminapi.KindRoute: "r", adminapi.KindNode: "n1"}[c.About]
+		list.Problems = append(list.Problems, c.Problem(object, 12, time.Now()))
+	}
+	return list
+}
+
+func problemsNamed(names ...string) adminapi.Problems {
+	var conditions []*alerts.Condition
+	for _, name := range names {
+		conditions = append(conditions, alerts.Of(name).Conditions[0])
+	}
+	return problemsOf(conditions...)
+}
+
+// refusalsOf returns 201 refusals of the account "a" for the first reason, and one for each other.
+func refusalsOf(reasons ...string) (c refusals.Counts) {
+	last := time.Date(2026, 1, 5, 15, 52, 0, 0, configs.ChinaTime)
+	for _, reason := range reasons {
+		c.Groups = append(c.Groups, refusals.Group{Account: "a", Reason: reason, Class: refusals.ClassOf(reason), Count: 1, First: last, Last: last})
+	}
+	c.Groups[0].Count, c.Groups[0].First = 201, last.Add(-6*time.Minute)
+	return c
+}
+
+func TestEachProblemIsAVerdictWithAButton(t *testing.T) {
+	for _, a := range alerts.All() {
+		for _, c := range a.Conditions {
+			for _, language := range []string{"en", "zh"} {
+				s := site{problems: problemsOf(c), language: language}
+				page, what := s.open(t, "/"), c.ID()+" in "+language
+				sentence, next := s.problems.Problems[0].In(language)
+				wantTexts(t, what, verdictHeader.FindString(page), sentence+"</h1>", next, a.Runbook())
+				wantButton(t, what, page)
+			}
+		}
+	}
+	newer := adminapi.Problems{Problems: []adminapi.Problem{{Name: "SmppbridgeOfNextYear", English: "Something new"}}}
+	wantTexts(t, "a newer member's problem", verdictHeader.FindString(site{problems: newer}.open(t, "/")), "Something new", "See how to fix it")
+}
+
+func TestEachLostRefusalIsAVerdictWithAButton(t *testing.T) {
+	for _, reason := range append(refusal.All(), refusal.Reason{Name: "of_next_year"}) {
+		for _, path := range []string{"/", "/accounts/a"} {
+			for language, words := range wording.ForConsole() {
+				page := site{refused: refusalsOf(reason.Name), language: language}.open(t, path)
+				header, what := verdictHeader.FindString(page), fmt.Sprint(reason.Name, " on ", path, " in ", language)
+				if refusals.ClassOf(reason.Name) != refusals.Lost {
+					wantTexts(t, what, header, "verdict ok", "!201", "!"+words.Text("refusals.none"))
+					wantTexts(t, what, page, `!class="bad"`, "!badge bad")
+					continue
+				}
+				wantTexts(t, what, header, "verdict bad", "201", " a", words.Word("refusal."+reason.Name, reason.Name), "15:46", "15:52")
+				wantButton(t, what, page)
+			}
+		}
+	}
+}
+
+func TestVerdicts(t *testing.T) {
+	const paused, askRole, askGateway = `,"pause":{"mode":"hold"}`, "Ask a colleague", "Ask the gateway's operators"
+	braked := alerts.Braked.Conditions
+	dropped := refusalsOf("no_template")
+	dropped.Dropped = []refusals.Drop{{Until: time.Now()}}
+	removed := refusalsOf("no_template")
+	removed.Groups[0].Account = "gone"
+	answer := func(path, text string) map[string]string { return map[string]string{path: text} }
+	silent := answer("/v1/messages/refused/count", `{"unanswered":[{"node":"n2"}]}`)
+	for _, c := range []struct {
+		name, paths string
+		site        site
+		want        []string
+	}{
+		{"healthy", "/", site{}, []string{"verdict ok", "All is well", "No submit was refused", `class="btn big" href="/test"`}},
+		{"healthy", "/accounts/a", site{}, []string{"verdict ok", "has no problem", "!btn"}},
+		{"healthy for a viewer", "/", site{user: viewer}, []string{"All is well", "!btn", "!Ask"}},
+		{"healthy for a limited user", "/", site{user: limitedOperator}, []string{"Your accounts", "!All is well"}},
+		{"first steps", "/", site{answers: answer("/v1/status", "{}")}, []string{"3 steps remain", `href="/test"`}},
+		{"first steps of a viewer", "/", site{answers: answer("/v1/status", "{}"), user: viewer}, []string{askRole, "!btn"}},
+		{"refusals on a new node", "/", site{answers: answer("/v1/status", "{}"), refused: refusalsOf("bad_number")}, []string{"201 submits"}},
+
+		{"one reason", "/ /accounts /accounts/a", site{refused: refusalsOf("no_template")}, []string{">201 submits", "Account a: No template", "/accounts/a/texts"}},
+		{"two reasons", "/", site{refused: refusalsOf("daily_quota", "bad_number", "rate")}, []string{">202 submits", "201 of them", "/accounts/a/settings"}},
+		{"a lost one among retried ones", "/", site{refused: refusalsOf("rate", "bad_number")}, []string{">1 submit was", "(at ", "reason=bad_number"}},
+		{"dropped records", "/ /accounts/a", site{refused: dropped}, []string{"At least 201"}},
+		{"a removed account", "/ /accounts", site{refused: removed}, []string{"/accounts/gone/refused", "!/texts", `!/accounts/gone"`}},
+		{"a problem about refusals", "/ /accounts/a", site{problems: problemsNamed("AccountRefused"), refused: refusalsOf("no_template")}, []string{"/accounts/a/texts"}},
+		{"its refusals are older", "/ /accounts/a", site{problems: problemsNamed("AccountRefused")}, []string{"/accounts/a/refused"}},
+		{"kept texts", "/ /accounts/a", site{problems: problemsNamed("TextsKept")}, []string{"verdict warn", "/accounts/a/kept"}},
+
+		{"a silent node's refusals", "/ /accounts/a", site{answers: silent}, []string{"verdict dim", "may have been refused", "!No submit"}},
+		{"no count", "/ /accounts/a", site{answers: answer("/v1/messages/refused/count", "?")}, []string{"may have been refused"}},
+		{"no list of problems", "/ /accounts/a", site{answers: answer("/v1/problems", "?")}, []string{"not fully known", `href="/nodes"`}},
+		{"no metrics", "/ /accounts/a", site{problems: adminapi.Problems{Unanswered: []string{"n2"}}}, []string{"not fully known"}},
+		{"no routes", "/", site{answers: answer("/v1/routes", "?")}, []string{"not fully known"}},
+		{"no accounts", "/", site{answers: answer("/v1/accounts", "?")}, []string{"not fully known"}},
+		{"a new member is silent", "/", site{answers: answer("/v1/cluster", `{"members":[{"heard_ms":-1}]}`)}, []string{"not fully known"}},
+
+		{"a viewer", "/ /accounts/a", site{refused: refusalsOf("no_template"), user: viewer}, []string{askRole, "!btn"}},
+		{"a viewer may look", "/", site{refused: refusalsOf("bad_number"), user: viewer}, []string{"btn go", "!Ask"}},
+		{"a limited user", "/ /accounts/a", site{refused: refusalsOf("no_template"), user: limitedOperator}, []string{askGateway, "!btn"}},
+		{"a limited user may look", "/", site{refused: refusalsOf("bad_number"), user: limitedOperator}, []string{"btn go", "!Ask"}},
+
+		{"a pause", "/", site{problems: problemsOf(braked[0])}, []string{`href="/accounts/a">Resume sending`}},
+		{"a pause", "/accounts/a", site{problems: problemsOf(braked[0]), account: paused}, []string{`action="/resume"`, `class="go big"`}},
+		{"a pause for a viewer", "/ /accounts/a", site{problems: problemsOf(braked[0]), account: paused, user: viewer}, []string{askRole, "!Resume"}},
+		{"a limited user's own pause", "/", site{problems: problemsOf(braked[0]), user: limitedOperator,
+			answers: answer("/v1/brakes", `{"brakes":[{"kind":"account","name":"a","limited":true}]}`)}, []string{"Resume sending"}},
+		{"another's pause for a limited user", "/ /accounts/a", site{problems: problemsOf(braked[0]), account: paused, user: limitedOperator,
+			answers: answer("/v1/brakes", `{"brakes":[{"kind":"account","name":"a"}]}`)}, []string{askGateway, "!Resume"}},
+		{"all is paused", "/", site{problems: problemsOf(braked[3])}, []string{"See how to fix it"}},
+		{"all is paused for a limited user", "/", site{problems: problemsOf(braked[3]), user: limitedOperator}, []string{askGateway}},
+
+		{"a quota is used up", "/", site{account: `,"blocked":["daily_quota"]`}, []string{"1 account of 1 needs attention", `href="/accounts/a"`}},
+		{"a quota is used up", "/accounts/a", site{account: `,"blocked":["rate","daily_quota"]`}, []string{"The daily quota is used up", "Raise the limit"}},
+		{"a client is slowed down", "/ /accounts/a", site{account: `,"blocked":["rate","window"]`}, []string{"verdict ok"}},
+		{"a route fails", "/accounts/a", site{problems: problemsNamed("RouteFails")}, []string{"may affect this account", "Route r"}},
+		{"a template is paused", "/accounts/a", site{problems: problemsOf(braked[1])}, []string{"may affect this account"}},
+		{"another account's template", "/accounts/a", site{problems: problemsOf(braked[1]), answers: answer("/v1/accounts/a/client", "{}")}, []string{"verdict ok"}},
+		{"a node's warning", "/accounts/a", site{problems: problemsNamed("LogBroken")}, []string{"verdict ok"}},
+		{"the cure is this page", "/accounts/a", site{problems: problemsNamed("Pumping")}, []string{"SMS pumping", "!btn"}},
+		{"a dry run", "/accounts/a", site{account: `,"dry_run":true`}, []string{"no SMS is sent", "/policy/edit"}},
+		{"an upload", "/accounts/a", site{answers: answer("/v1/uploads", `{"accounts":["a"]}`)}, []string{"is moving", "/accounts/a/texts"}},
+		{"no message", "/accounts/a", site{answers: answer("/v1/messages/count", "{}")}, []string{"in the last 7 days", "Moving a system"}},
+		{"no message but a session", "/accounts/a", site{account: `,"bound":1`, answers: answer("/v1/messages/count", "{}")}, []string{"verdict ok"}},
+	} {
+		for path := range strings.FieldsSeq(c.paths) {
+			page := c.site.open(t, path)
+			wantTexts(t, c.name+" on "+path, verdictHeader.FindString(page), c.want...)
+			if key := untranslated.FindString(page); key != "" {
+				t.Errorf("%s on %s: the page shows %s", c.name, path, key)
+			}
+		}
+	}
+}
+
+func TestFurtherTroubleFollowsTheVerdict(t *testing.T) {
+	further := func(s site) string {
+		return regexp.MustCompile(`(?s)<ul class="alerts">.*?</ul>`).FindString(s.open(t, "/"))
+	}
+	s := site{problems: problemsNamed("DiskFull", "BudgetSpent", "TextsUnmatched"), refused: refusalsOf("no_template", "budget")}
+	wantTexts(t, "each refusal has its problem", further(s), "!disk", "spent its budget", "Raise the limit", "match no template", "!were refused")
+	s.refused = refusalsOf("no_template", "bad_number")
+	wantTexts(t, "a refusal without a problem", further(s), "202 submits were refused", "1 of them from the account a: Not a mobile number")
+	s.user = viewer
+	wantTexts(t, "a viewer", further(s), "spent its budget", "!Raise the limit")
+}
+
+func TestChecksAndStates(t *testing.T) {
+	answer := func(path, text string) map[string]string { return map[string]string{path: text} }
+	for _, c := range []struct {
+		site                   site
+		overview, account, row string
+	}{
+		{site{}, "ok Routes 1, which works; ok Nodes 1, which is running", "dim Connection no session; ok Templates 1 template; ok Limits no quota; ok Receipts", "ok fine"},
+		{site{account: `,"bound":2`}, "ok Accounts", "ok Connection 2 sessions", "ok fine"},
+		{site{account: `,"http":true`}, "", "ok Connection HTTP", "ok fine"},
+		{site{account: `,"limits":[{"name":"rate","limit":5,"used":5},{"name":"daily_quota","limit":100,"used":41}]`}, "", "ok Limits 41% used", "ok fine"},
+		{site{account: `,"blocked":["daily_quota"]`}, "warn Accounts 1 needs", "warn Limits", "warn short of quota"},
+		{site{account: `,"blocked":["rate"]`, refused: refusalsOf("rate")}, "ok Accounts", "ok Limits", "ok fine"},
+		{site{account: `,"outbox":3`}, "", "dim Receipts 3 waiting", "ok fine"},
+		{site{account: `,"pause":{}`}, "warn Accounts", "", "warn paused"},
+		{site{account: `,"pause":{}`, problems: problemsNamed("BudgetSpent")}, "bad Accounts", "bad Limits", "bad paused"},
+		{site{account: `,"dry_run":true`}, "ok Accounts", "", "dim dry run"},
+		{site{answers: answer("/v1/uploads", `{"accounts":["a"]}`)}, "ok Accounts", "", "dim moving"},
+		{site{refused: refusalsOf("no_template")}, "bad Accounts 1 needs attention; ok Templates", "bad Templates template missing", "bad template missing"},
+		{site{refused: refusalsOf("bad_number"), problems: problemsNamed("ReceiptsWait")}, "bad Accounts", "warn Receipts", "bad submits refused"},
+		{site{refused: refusalsOf("bad_number"), problems: problemsNamed("LoginsFail")}, "bad Accounts", "bad Connection", "bad logins refused"},
+		{site{problems: problemsNamed("MessagesFail")}, "bad Accounts", "ok Templates", "bad Serious"},
+		{site{problems: problemsNamed("TemplateBlocked")}, "ok Accounts 1, which is fine; bad Templates 1 problem", "bad Templates 1 problem", "ok fine"},
+		{site{problems: problemsNamed("DiskSlow")}, "warn Nodes 1 problem", "", "ok fine"},
+		{site{answers: answer("/v1/routes", `{"routes":[{"route":"r","circuit":"open"}]}`)}, "warn Routes 0 of 1", "", "ok fine"},
+		{site{answers: answer("/v1/routes", "?")}, "dim Routes", "", "ok fine"},
+		{site{answers: answer("/v1/cluster", `{"members":[{},{"heard_ms":-1}]}`)}, "bad Nodes 1 of 2", "", "ok fine"},
+		{site{answers: answer("/v1/problems", "?")}, "!ok ", "dim Templates", "dim not fully known"},
+		{site{answers: answer("/v1/messages/refused/count", "?")}, "dim Accounts", "", "dim not fully known"},
+	} {
+		for path, want := range map[string]string{"/": c.overview, "/accounts/a": c.account} {
+			var checks []string
+			for _, m := range checkOfPage.FindAllStringSubmatch(c.site.open(t, path), -1) {
+				checks = append(checks, strings.Join(m[1:], " "))
+			}
+			wantTexts(t, fmt.Sprintf("checks of %s for %+v", path, c.site), strings.Join(checks, "; "), want)
+		}
+		if m := stateOfRow.FindStringSubmatch(c.site.open(t, "/accounts")); m == nil || m[1]+" "+m[2] != c.row {
+			t.Errorf("state of the row for %+v = %q, want %q", c.site, m, c.row)
+		}
+	}
+}
+
+func TestOnlyUnhealthyNodesAndRoutesGetTables(t *testing.T) {
+	wantTexts(t, "healthy", site{}.open(t, "/"), "!node-table", "!route-table")
+	down := map[string]string{"/v1/cluster": `{"members":[{"heard_ms":-1}]}`, "/v1/routes": `{"routes":[{"circuit":"open"}]}`}
+	wantTexts(t, "down", site{answers: down}.open(t, "/"), "node-table", "route-table")
+}
+
+func TestUnknownRefusalsAreNoZeroInTheTable(t *testing.T) {
+	row := regexp.MustCompile(`(?s)>a</a></th>.*?</tr>`)
+	const zero = `<td class="n">0</td>`
+	wantTexts(t, "known", row.FindString(site{}.open(t, "/")), zero)
+	wantTexts(t, "unknown", row.FindString(site{answers: map[string]string{"/v1/messages/refused/count": "?"}}.open(t, "/")), "!"+zero)
+}
