@@ -14,7 +14,15 @@
 # make package builds .deb, .rpm and tarballs in bin/dist; VERSION=1.2.0 overrides their version
 # make image   builds the container image smppbridge:latest with podman or docker; ENGINE=docker chooses
 # make install installs below DESTDIR and PREFIX
+# make macos-check  compiles the programs for macOS
+# make vulncheck    looks for known vulnerabilities in the code that the programs call; it needs the internet
+#
+# build, demo, run and install must also work on macOS, which has make 3.81, bash 3.2 and BSD's tools.
+# The other targets need Linux.
 GO ?= go
+# The patch release that CI has. The library of an older one has known vulnerabilities, so make warns.
+# A toolchain line in go.mod would instead stop a build that has no network.
+GO_PATCHED = 1.26.8
 PREFIX ?= /usr/local
 ARCHS ?= amd64 arm64
 BIN = bin
@@ -33,7 +41,7 @@ SLOWEST = ./cmd/smppbridged ./cluster ./cmd/smppctl ./bridge ./cmd/internal/e2e/
 # Without LONG=1, these packages are not even compiled. Their tests are long, or belong to other targets.
 LONG_ONLY = $(addprefix ./cmd/internal/e2e/,hostile consoletest monitoringtest releasedtest setuptest uploadbench) \
 	./cmd/smppbridged/internal/simulation ./cmd/clustertest ./cmd/interop
-PACKAGES = $(patsubst smppbridge/%,./%,$(shell $(GO) list ./...))
+PACKAGES = $(patsubst smppbridge/%,./%,$(shell $(GO) list -find ./...))
 MESSAGE_WAY = ./cmd/smppbridged ./cluster/... ./bridge ./smpp ./store ./store/journal \
 	$(addprefix ./bridge/,session httpapi policy accept state dispatch provider/httpcall aliyun outcome delivery webhook)
 # SQLite is generated code, and each connection has its own memory. The race detector would only slow it down.
@@ -52,32 +60,43 @@ RELEASED_DAEMON = $(RELEASED:%=$(BIN)/released/%/smppbridged)
 RELEASED_TESTS = -run '^Test(Released(Files|Admin)|Golden|Metrics$$)|OpenAPI' \
 	./store ./store/journal ./bridge/httpapi ./cmd/internal/adminapi ./cmd/smppbridged
 GOTEST = $(FASTGO) test -p 4 -vet=off -ldflags=-s $(TESTFLAGS)
+GOVULNCHECK = golang.org/x/vuln/cmd/govulncheck@v1.10.0
 AXE_VERSION = 4.14.1
 AXE = $(BIN)/axe-$(AXE_VERSION)/node_modules/axe-core/axe.min.js
 # Uptime Kuma renders its requests with this template engine.
 LIQUID_VERSION = 10.26.0
 LIQUID = $(BIN)/liquid-$(LIQUID_VERSION)/node_modules/liquidjs
 
-.PHONY: go-version install package image package-test build test released history simulate race check fmt vet staticcheck imports demo run manual interop cluster-test setup-test monitoring-test console-test bench fuzz clean
+.PHONY: go-version install package image package-test build programs macos-check vulncheck test released history simulate race check fmt vet staticcheck imports demo run manual interop cluster-test setup-test monitoring-test console-test bench fuzz clean
 
-build: go-version
+# The licence texts are collected with the build, because the root who installs them may have no Go.
+# A missing text stops only a package or an image.
+COLLECT_LICENSES = rm -rf $(BIN)/licenses; GO='$(GO)' systemd/package/licenses.sh $(BIN)/licenses || true
+build: programs
+	@$(COLLECT_LICENSES)
+
+programs: go-version
 	@mkdir -p $(BIN)
 	$(FASTGO) build -o $(BIN)/ $(addprefix ./cmd/,$(PROGRAMS))
 
-# Go 1.21 and later download the version in go.mod by themselves, if they are allowed to.
 go-version:
-	@need=$$(sed -n 's/^go //p' go.mod); have=$$($(GO) env GOVERSION 2>/dev/null | sed 's/^[^0-9]*//'); \
-	printf '%s\n' "$$need" "$${have:-0}" | sort -C -V || { \
-		echo "smppbridge needs Go $$need or later, but found $${have:-no usable Go}."; \
-		echo "Install it from https://go.dev/dl/ and add it to PATH, or run: make GO=/path/to/go"; exit 1; }
+	@GO='$(GO)' systemd/package/go-version.sh $(GO_PATCHED)
 
-# After "make build", "sudo make install" also works if root has no Go.
-install: $(if $(and $(wildcard $(BIN)/smppbridged),$(SUDO_USER)),,build)
+# Under sudo or without Go, "make install" takes the programs of an earlier build.
+PREBUILT = $(and $(wildcard $(BIN)/smppbridged),$(or $(SUDO_USER),$(shell command -v $(GO) >/dev/null || echo no Go)))
+install: $(if $(PREBUILT),,build)
 	systemd/package/install.sh $(BIN) '$(DESTDIR)$(PREFIX)'
 ifeq ($(filter /usr /usr/local,$(PREFIX)),)
-	sed -i 's|^ExecStart=|&$(PREFIX)/bin/|' '$(DESTDIR)$(PREFIX)/lib/systemd/system/smppbridged.service'
+	sed 's|^ExecStart=|&$(PREFIX)/bin/|' systemd/smppbridged.service >'$(DESTDIR)$(PREFIX)/lib/systemd/system/smppbridged.service'
 endif
 	@echo "Next, as root: $(PREFIX)/share/smppbridge/setup"
+
+# The result is thrown away, so the compiler need not optimise it.
+macos-check: go-version
+	GOOS=darwin GOARCH=arm64 $(FASTGO) build -gcflags='all=-N -l -dwarf=false -c=1' $(addprefix ./cmd/,$(PROGRAMS))
+
+vulncheck: go-version
+	$(GO) run $(GOVULNCHECK) $(VULNCHECKFLAGS) ./cmd/smppbridged ./cmd/smppctl
 
 package: build
 	GO='$(GO)' systemd/package/build.sh $(ARCHS)
@@ -98,6 +117,7 @@ endif
 
 demo: go-version
 	$(FASTGO) build -o $(BIN)/ ./cmd/smppbridged ./cmd/smppctl
+	@$(COLLECT_LICENSES)
 	@cmd/demo.sh $(BIN)
 
 # Kannel, npm smpp, larvitsmpp, Net::SMPP, gosmpp and go-smpp, captured and dissected by tshark.
@@ -148,7 +168,7 @@ run: build
 manual: go-version
 	$(GOTEST) ./cmd/manual -run TestGenerated -update
 
-test: $(if $(PKG),go-version,build imports $(if $(LONG),vet))
+test: $(if $(PKG),go-version,programs imports $(if $(LONG),vet))
 ifdef LONG
 	$(GOTEST) $(or $(PKG),$(SLOWEST) ./...)
 else

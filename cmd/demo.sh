@@ -4,6 +4,8 @@
 # are sent once and delivered, the fourth is refused and not sent, and the node stops cleanly.
 #
 #   cmd/demo.sh [FOLDER]    folder with smppbridged and smppctl (bin)
+#
+# It must also run on macOS, which has bash 3.2 and BSD's tools.
 set -euo pipefail
 bin=${1:-bin}
 export LC_ALL=C SMPP_PASSWORD=secret
@@ -29,10 +31,14 @@ main() {
 
 # start_node sets pid, and the addresses smpp, http and simulator.
 start_node() {
-	coproc node { exec "$bin/smppbridged" dev --smpp 127.0.0.1:0 --http 127.0.0.1:0 --api '' --log-level error; }
+	local dir name addr
+	dir=$(mktemp -d)
+	mkfifo "$dir/output"
+	"$bin/smppbridged" dev --smpp 127.0.0.1:0 --http 127.0.0.1:0 --api '' --log-level error >"$dir/output" &
 	pid=$!
 	trap 'stop_node || true; printf "\nDEMO FAILED\n" >&2' EXIT
-	local name addr
+	exec 4<"$dir/output" # It stays open, so that the node can write more.
+	rm -r "$dir"
 	while read -r -t 120 name addr _; do
 		addr=${addr#http://}
 		case $name in
@@ -41,7 +47,7 @@ start_node() {
 		simulator) simulator=${addr%%/*} ;;
 		ready) return ;;
 		esac
-	done <&"${node[0]}"
+	done <&4
 	fail "the node did not start"
 }
 

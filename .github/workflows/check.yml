@@ -1,4 +1,5 @@
 # These checks need only Go, make and a C compiler. .ci/run adds those that need root or other programs.
+# "make vulncheck" runs govulncheck. It needs the internet, so it runs only here.
 name: check
 
 on:
@@ -16,7 +17,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        targets: [demo test LONG=1, check, released]
+        targets: [demo test LONG=1, check, released, macos-check vulncheck]
     steps:
       - uses: actions/checkout@v5
         with:

@@ -13,9 +13,9 @@ rm -rf bin/dist
 mkdir -p bin/dist
 for ARCH; do
 	CGO_ENABLED=0 GOOS=linux GOARCH=$ARCH "$GO" build -trimpath -ldflags="$ldflags" -o "bin/$ARCH/" ./cmd/smppbridged ./cmd/smppctl
-	rm -rf bin/stage
+	rm -rf bin/stage "bin/$ARCH/licenses"
+	GO=$GO CGO_ENABLED=0 GOOS=linux GOARCH=$ARCH systemd/package/licenses.sh "bin/$ARCH/licenses"
 	systemd/package/install.sh "bin/$ARCH" bin/stage bin
-	GO=$GO CGO_ENABLED=0 GOOS=linux GOARCH=$ARCH systemd/package/licenses.sh bin/stage/share/smppbridge/licenses
 	find bin/stage -exec touch -d "@$SOURCE_DATE_EPOCH" {} +
 	for format in deb rpm; do
 		"$GO" run $nfpm package --config systemd/package/nfpm.yaml --packager $format --target bin/dist/

@@ -1,7 +1,7 @@
 #!/bin/sh
 # Usage: install.sh PROGRAMS TARGET [NATIVE]
-# Copies the programs from the folder PROGRAMS to TARGET, together with all other files of an
-# installation. TARGET is a prefix such as /usr/local. For a cross build, the folder NATIVE has
+# Copies the programs and their licences from the folder PROGRAMS to TARGET, together with all other files
+# of an installation. TARGET is a prefix such as /usr/local. For a cross build, the folder NATIVE has
 # programs that run on this machine: they write the manual, the man pages and the completion scripts.
 set -eu
 umask 022
@@ -11,13 +11,24 @@ share=$target/share
 pages=$(mktemp -d)
 trap 'rm -rf "$pages"' EXIT
 
-install -D -t "$target/bin" "$programs/smppbridged" "$programs/smppctl"
-install -D -m 0644 -t "$target/lib/systemd/system" systemd/smppbridged.service
-install -D -m 0644 systemd/package/sysusers.conf "$target/lib/sysusers.d/smppbridge.conf"
-install -D systemd/package/setup.sh "$share/smppbridge/setup"
+# put MODE FROM TO copies a file, and makes the folders of TO.
+put() { mkdir -p "${3%/*}" && install -m "$1" "$2" "$3"; }
+
+put 0755 "$programs/smppbridged" "$target/bin/smppbridged"
+put 0755 "$programs/smppctl" "$target/bin/smppctl"
+put 0644 systemd/smppbridged.service "$target/lib/systemd/system/smppbridged.service"
+put 0644 systemd/package/sysusers.conf "$target/lib/sysusers.d/smppbridge.conf"
+put 0755 systemd/package/setup.sh "$share/smppbridge/setup"
+
+if [ -d "$programs/licenses" ]; then
+	rm -rf "$share/smppbridge/licenses" # An earlier release may have linked other modules.
+	cp -R "$programs/licenses" "$share/smppbridge/"
+else
+	echo 'Warning: the licence texts are missing. Run "make build" as a user who has Go, and install again.' >&2
+fi
 
 find configs -name testdata -prune -o -type f ! -name '*.go' ! -name '*.md' -print | while read -r file; do
-	install -D -m 0644 "$file" "$share/smppbridge/$file"
+	put 0644 "$file" "$share/smppbridge/$file"
 done
 "$native/smppbridged" manual "$share/smppbridge"
 
@@ -28,4 +39,5 @@ for program in smppbridged smppctl; do
 	"$native/$program" completion zsh >"$share/zsh/site-functions/_$program"
 done
 gzip -9n "$pages"/*.1
-install -D -m 0644 -t "$share/man/man1" "$pages"/*.1.gz
+mkdir -p "$share/man/man1"
+install -m 0644 "$pages"/*.1.gz "$share/man/man1/"

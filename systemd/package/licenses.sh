@@ -2,17 +2,21 @@
 # Usage: licenses.sh TARGET
 # Copies the licence texts of Go, and of each module that is linked into smppbridged or smppctl, to
 # the folder TARGET. A module's folder there has its path. The file "modules" lists the versions.
+# If a module has no text, the script copies the others and exits with 1.
 set -eu
 umask 022
 GO=${GO:-go}
 target=$1
 mkdir -p "$target"
 
+# put FILE TO copies a file to the folder TO in the target.
+put() { mkdir -p "$target/$2" && install -m 0644 "$1" "$target/$2/"; }
+
 # copy FROM TO copies the texts that lie directly in the folder FROM.
 copy() {
 	find "$1/" -maxdepth 1 -type f ! -name '*.go' \
-		\( -iname '*licen[cs]e*' -o -iname 'copying*' -o -iname 'copyright*' -o -iname 'notice*' -o -iname 'patents*' \) \
-		-exec install -D -m 0644 -t "$target/$2" {} +
+		\( -iname '*licen[cs]e*' -o -iname 'copying*' -o -iname 'copyright*' -o -iname 'notice*' -o -iname 'patents*' \) |
+		while read -r file; do put "$file" "$2"; done
 }
 
 linked() {
@@ -31,9 +35,10 @@ linked '{{.Module.Path}} {{.ImportPath}} {{.Dir}}' | while read -r module path d
 done | sort -u | while read -r path dir; do copy "$dir" "$path"; done
 
 # Some of Alibaba Cloud's modules name their licence only in the README. The others have its text.
-echo "$modules" | sort -u | while read -r module _ dir; do
+missing=$(echo "$modules" | sort -u | while read -r module _ dir; do
 	if [ -z "$(find "$target/$module" -maxdepth 1 -type f 2>/dev/null)" ]; then
-		grep -qi 'licen[cs]e' "$dir/README.md" || { echo "$module has no licence text" >&2; exit 1; }
-		install -D -m 0644 -t "$target/$module" "$dir/README.md"
+		readme=${dir:-vendor/$module}/README.md
+		grep -qsi 'licen[cs]e' "$readme" && put "$readme" "$module" || echo "$module has no licence text"
 	fi
-done
+done)
+[ -z "$missing" ] || { echo "$missing" >&2; exit 1; }

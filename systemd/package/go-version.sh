@@ -1,0 +1,26 @@
+#!/bin/sh
+# Usage: go-version.sh PATCHED
+# Fails if Go cannot build the project, and warns if it is older than the release PATCHED, such as 1.26.8.
+# Go 1.21 and later download the version in go.mod by themselves, if they are allowed to.
+set -eu
+patched=$1
+need=$(sed -n 's/^go //p' go.mod)
+have=$(${GO:-go} env GOVERSION | sed 's/^[^0-9]*//; s/[ -].*//')
+
+older_than() {
+	awk -v have="$have" -v want="$1" '
+		function rank(version,    n) { split(version, n, "."); return n[1] * 1e6 + n[2] * 1e3 + n[3] }
+		BEGIN { exit rank(have) >= rank(want) }'
+}
+
+exec >&2
+if older_than "$need"; then
+	echo "smppbridge needs Go $need or later, but found ${have:-no usable Go}."
+	echo "Install it from https://go.dev/dl/ and add it to PATH, or run: make GO=/path/to/go"
+	echo "If a download has failed in mainland China, set GOPROXY as README.md says."
+	exit 1
+elif older_than "$patched"; then
+	echo "Warning: Go $have lacks the security fixes of Go $patched. That is fine for a trial."
+	echo "For real use, install the newest Go from https://go.dev/dl/ and build again."
+	echo "Or let Go download a release, this or a later one: export GOTOOLCHAIN=go$patched"
+fi
