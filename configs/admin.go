@@ -21,7 +21,7 @@ type OIDC struct {
 	Claim            string             `yaml:"claim"`              // claim of the ID token that lists the groups; default groups
 	Roles            *map[string]string `yaml:"roles"`              // role of each group: view, operate or admin
 
-	Accounts *map[string][]string `yaml:"accounts"` // accounts to which a group of roles is limited; a group without an entry sees all accounts
+	Accounts *map[string][]string `yaml:"accounts"` // accounts that each group in "roles" may see; a group without an entry sees all accounts
 }
 
 // Audit configures the audit log of the admin listener.

@@ -17,8 +17,7 @@ type Incoming struct {
 	DestCodes []string `yaml:"dest_codes"`
 	Long      string   `yaml:"long"` // how to deliver a text that is too long for one deliver_sm: parts (default), or payload (in message_payload)
 	Keep      Duration `yaml:"keep"` // how long an incoming message waits for a receiver bind; default 72h
-	// do not deliver an incoming message just because this account was the last sender to that
-	// phone number; opt-outs still apply
+	// deliver only incoming messages to dest_codes, and no other replies to the account's messages; opt-outs still apply
 	IgnoreReplies bool `yaml:"ignore_replies"`
 	// deliver a text that contains one of €[]{}\^|~ as data_coding 0 with GSM escapes,
 	// instead of UCS-2

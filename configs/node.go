@@ -27,8 +27,8 @@ type Node struct {
 	MessageLog MessageLog `yaml:"message_log"`
 
 	Credentials map[string]Credential `yaml:"credentials"` // sources of AccessKeys and passwords; routes and queues refer to them by name
-	Retention   Duration              `yaml:"retention"`   // how long messages in a final state can be looked up; default 72h
-	DrainTime   Duration              `yaml:"drain_time"`  // time that sessions get to finish their requests after SIGTERM; should be longer than each account's ack_within; default 20s
+	Retention   Duration              `yaml:"retention"`   // how long a finished message stays in the state file, where clients can query it; the journal has its own retention; default 72h
+	DrainTime   Duration              `yaml:"drain_time"`  // time that clients get to finish their requests when the node stops; make it longer than each account's ack_within; default 20s
 }
 
 // SMPP configures the listeners that ESMEs bind to.
@@ -85,7 +85,7 @@ type HTTP struct {
 	TLS      HTTPTLS    `yaml:"tls"`      // if these files are set, the listener accepts only HTTPS
 	Proxy    *HTTPProxy `yaml:"proxy"`    // HTTP proxies in front of the listener
 	Insecure bool       `yaml:"insecure"` // accept passwords and tokens over plain HTTP from other hosts; default false
-	Login    string     `yaml:"login"`    // "required" = while there are no users, admit only admin.sock and the paths that need no login; empty = no login until the first user exists
+	Login    string     `yaml:"login"`    // who may use the listener until the first user exists: empty = everybody, without a login; "required" = only admin.sock and the paths that never need a login
 	OIDC     OIDC       `yaml:"oidc"`     // logins through an OpenID Connect provider
 }
 
@@ -99,8 +99,8 @@ type Callback struct {
 	// addresses and networks (CIDR) that are allowed to push reports; behind a proxy, list the
 	// proxy's address; empty = any
 	From []string `yaml:"from"`
-	// if the Raft commit of pushed reports is slow, acknowledge them as soon as a majority of
-	// the nodes has saved them to disk; false = always wait for the commit; default true
+	// if the cluster is slow to record pushed reports, answer the provider as soon as a majority of the nodes has saved
+	// them to disk; false = always wait until they are recorded; default true
 	Spool bool `yaml:"spool"`
 }
 
@@ -115,7 +115,7 @@ type Cluster struct {
 
 	LogAge Duration `yaml:"log_age"` // how long the Raft log keeps applied entries, which include texts and phone numbers; 10s to 2160h; use the same value on all nodes; default 24h
 
-	HoldVersion bool `yaml:"hold_version"` // keep the current cluster version after all nodes are upgraded, and refuse policy keys that it does not know; this keeps a way back; default false
+	HoldVersion bool `yaml:"hold_version"` // keep a way back to the old release: the cluster version does not rise after an upgrade, and policy keys that it does not know are refused; default false
 }
 
 // ClusterTLS names the PEM files for TLS between nodes. `smppctl cluster certs` creates these
@@ -152,13 +152,7 @@ type Log struct {
 // itself. Temporary keys are renewed before they expire, and files are reloaded when they
 // change.
 type Credential struct {
-	// The default source is "chain". It tries "env", "oidc", "profile" and "instance" in this
-	// order. "env" reads ALIBABA_CLOUD_ACCESS_KEY_ID, ALIBABA_CLOUD_ACCESS_KEY_SECRET and
-	// ALIBABA_CLOUD_SECURITY_TOKEN. "oidc" uses an identity provider's token, as in Alibaba
-	// Cloud's Kubernetes (ACK). "profile" and "file" read an AccessKey from a file. "instance"
-	// uses the RAM role of this ECS instance. "assume_role" assumes a role with the AccessKey
-	// of another entry. "smpp" reads the system_id and password for an SMPP route.
-	// "tencent" reads secret_id and secret_key for Tencent Cloud from a private file of two lines.
+	// where the key or the password comes from
 	Source string `yaml:"source"`
 	// The path may be relative to this file, or $CREDENTIALS_DIRECTORY/name under systemd. The
 	// source "file" needs a private file: AccessKey.csv, or two lines with access_key_id and

@@ -15,7 +15,7 @@ type Policy struct {
 
 	Dialects []Dialect `yaml:"dialects" since:"5"` // send URLs of other gateways that the HTTP API also serves; empty = none
 
-	Sync              Sync `yaml:"sync"`               // comparison of the policy with the templates and signatures in the Alibaba Cloud accounts
+	Sync              Sync `yaml:"sync"`               // regular check that Alibaba Cloud still approves the templates and signatures of the policy
 	RefuseTraditional bool `yaml:"refuse_traditional"` // refuse all traditional Chinese characters in variables, because the API does not document which ones it rejects
 
 	// during a lockout after too many wrong passwords, refuse binds immediately; the
@@ -44,7 +44,8 @@ type Account struct {
 	// protocol of the account's binds: smpp or cmpp; a CMPP account needs a secret from `smppctl key cmpp`, and a
 	// password_hash only for HTTP; empty = smpp
 	Protocol string `yaml:"protocol" since:"5"`
-	// CMPP version of the account's clients, 2 or 3, for clients that name a wrong one at the login; 0 = the version that the client names
+	// CMPP version, 2 or 3; set it only if the clients name a wrong one at the login; 0 = the version that the client
+	// names
 	CMPPVersion int `yaml:"cmpp_version" since:"6"`
 
 	Binds      int     `yaml:"binds"`       // maximum number of bound sessions in the whole cluster; default 10
@@ -53,7 +54,7 @@ type Account struct {
 	Window     int     `yaml:"window"`      // maximum number of accepted messages without a final state; 0 = unlimited
 	DailyQuota int     `yaml:"daily_quota"` // maximum number of messages per day (UTC+8); 0 = unlimited
 
-	Budget Budget `yaml:"budget"` // limits on the money that the account spends
+	Budget Budget `yaml:"budget"` // limits on the money that the account spends; they need prices, in the key "cost" of the classes or routes
 
 	Bind    AccountBind `yaml:"bind"`    // restrictions on the account's binds
 	Session Session     `yaml:"session"` // windows and timers of the account's sessions
@@ -201,7 +202,7 @@ type Class struct {
 	Hours        string       `yaml:"hours"`          // sending hours, such as "08:00-20:00" (UTC+8); empty = always
 	OffHours     string       `yaml:"off_hours"`      // effect of waiting for the sending hours: "extend" (default) = the waiting time is added to the validity; "count" = the validity is not extended
 	OnLimit      string       `yaml:"on_limit"`       // action when a phone limit or the sending hours would delay a message beyond its validity: "end" (default) = fail it immediately; "wait" = wait until it expires
-	Numbers      string       `yaml:"numbers"`        // allowed destinations: mainland, international or any; the default is mainland, except in the class "international"
+	Numbers      string       `yaml:"numbers"`        // allowed destinations: mainland, international or any; default mainland, but international in the class of that name
 	OnWithdrawn  string       `yaml:"on_withdrawn"`   // action when no provider account has the template and signature: "park" (default) = accept the message and let it wait; "refuse" = refuse it
 	Cost         float64      `yaml:"cost"`           // price of one segment, in any currency; 0 = costs are not counted
 
@@ -242,10 +243,10 @@ type Route struct {
 	Countries  []string `yaml:"countries"`  // country codes or longer prefixes that this route can send to, such as "+852"; empty = all
 	OnlyNamed  bool     `yaml:"only_named"` // use this route only for ESME accounts that list it in "route" or "routes"
 
-	Percent *int    `yaml:"percent"` // percentage of the messages that this route gets, regardless of priority and weight; empty = no fixed share
+	Percent *int    `yaml:"percent"` // fixed percentage of the messages that this route gets, regardless of priority and weight; empty = no fixed share
 	Cost    float64 `yaml:"cost"`    // price of one segment on this route; 0 = the cost of the template's class
 
-	RestAtOnce bool `yaml:"rest_at_once"` // after a single error that concerns the whole Alibaba Cloud account, open the circuit breakers of all routes that use the account
+	RestAtOnce bool `yaml:"rest_at_once"` // stop all routes of the Alibaba Cloud account after one account error, instead of waiting for errors with different phone numbers
 
 	Client string `yaml:"client" since:"5"` // "sdk" = send and query through the client of Alibaba Cloud's official SDK (kind dysmsapi only); empty = the built-in client, which is faster
 

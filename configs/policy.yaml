@@ -17,7 +17,8 @@ accounts:
     # protocol of the account's binds: smpp or cmpp; a CMPP account needs a secret from `smppctl key cmpp`, and a
     # password_hash only for HTTP; empty = smpp
     protocol: ""
-    # CMPP version of the account's clients, 2 or 3, for clients that name a wrong one at the login; 0 = the version that the client names
+    # CMPP version, 2 or 3; set it only if the clients name a wrong one at the login; 0 = the version that the client
+    # names
     cmpp_version: 0
 
     # maximum number of bound sessions in the whole cluster; default 10
@@ -31,7 +32,7 @@ accounts:
     # maximum number of messages per day (UTC+8); 0 = unlimited
     daily_quota: 500000
 
-    # limits on the money that the account spends
+    # limits on the money that the account spends; they need prices, in the key "cost" of the classes or routes
     budget:
       # budget per day (UTC+8); 0 = unlimited
       day: 0
@@ -177,7 +178,7 @@ accounts:
       long: parts
       # how long an incoming message waits for a receiver bind; default 72h
       keep: 72h
-      # do not deliver an incoming message just because this account was the last sender to that phone number; opt-outs
+      # deliver only incoming messages to dest_codes, and no other replies to the account's messages; opt-outs
       # still apply
       ignore_replies: false
       # deliver a text that contains one of €[]{}\^|~ as data_coding 0 with GSM escapes, instead of UCS-2
@@ -352,7 +353,8 @@ classes:
     # action when a phone limit or the sending hours would delay a message beyond its validity: "end" (default) = fail
     # it immediately; "wait" = wait until it expires
     on_limit: end
-    # allowed destinations: mainland, international or any; the default is mainland, except in the class "international"
+    # allowed destinations: mainland, international or any; default mainland, but international in the class of that
+    # name
     # (Other destinations are refused with ESME_RINVDSTADR.)
     numbers: mainland
     # action when no provider account has the template and signature: "park" (default) = accept the message and let
@@ -399,7 +401,8 @@ routes:
     # or smpp for an upstream message centre
     kind: dysmsapi
     # host[:port] of the provider; default dysmsapi.aliyuncs.com
-    # (The default for tencent is sms.tencentcloudapi.com, and for aliyun-intl dysmsapi.ap-southeast-1.aliyuncs.com.)
+    # (Without this key, a route of kind tencent uses sms.tencentcloudapi.com, and one of kind aliyun-intl uses
+    # dysmsapi.ap-southeast-1.aliyuncs.com.)
     endpoint: dysmsapi.aliyuncs.com
     # use HTTP instead of HTTPS (only for simulators)
     plain: false
@@ -431,12 +434,12 @@ routes:
     countries: []
     # use this route only for ESME accounts that list it in "route" or "routes"
     only_named: false
-    # percentage of the messages that this route gets, regardless of priority and weight; empty = no fixed share
+    # fixed percentage of the messages that this route gets, regardless of priority and weight; empty = no fixed share
     percent:
     # price of one segment on this route; 0 = the cost of the template's class
     cost: 0
-    # after a single error that concerns the whole Alibaba Cloud account, open the circuit breakers
-    # of all routes that use the account
+    # stop all routes of the Alibaba Cloud account after one account error, instead of waiting for errors with different
+    # phone numbers
     rest_at_once: false
     # "sdk" = send and query through the client of Alibaba Cloud's official SDK (kind dysmsapi only); empty = the
     # built-in client, which is faster
@@ -537,7 +540,7 @@ caps:
     limit: 100
   - {name: codes, template: SMS_271530001, account: bank-otp, per: hour, limit: 100000}
 
-# comparison of the policy with the templates and signatures in the Alibaba Cloud accounts
+# regular check that Alibaba Cloud still approves the templates and signatures of the policy
 #
 # A route does not send a template or signature that is missing, withdrawn or rejected in its Alibaba Cloud account. The
 # AccessKey needs permission to list templates and signatures. Without that permission, or when the lists are a day old,
@@ -631,7 +634,7 @@ reconcile: "10:00"
 traces:
   # percentage of all messages that are traced; 0 = none
   percent: 1
-  # maximum number of messages per second, account and node that join a client's trace; 0 = none
+  # how many messages per second may join a trace that a client has begun, for each account and node; 0 = none
   client_rate: 10
 
 # overrides for the API's error codes (a key such as "isp." matches a prefix); `smppctl outcomes` prints the built-in

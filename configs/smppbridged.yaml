@@ -80,8 +80,8 @@ http:
     from: []
   # accept passwords and tokens over plain HTTP from other hosts; default false
   insecure: false
-  # "required" = while there are no users, admit only admin.sock and the paths that need no login; empty =
-  # no login until the first user exists
+  # who may use the listener until the first user exists: empty = everybody, without a login; "required" = only
+  # admin.sock and the paths that never need a login
   login: ""
   # logins through an OpenID Connect provider
   oidc:
@@ -95,7 +95,7 @@ http:
     claim: groups
     # role of each group: view, operate or admin
     roles: {}
-    # accounts to which a group of roles is limited; a group without an entry sees all accounts
+    # accounts that each group in "roles" may see; a group without an entry sees all accounts
     accounts: {}
 
 # The audit log of the admin listener.
@@ -136,8 +136,8 @@ callback:
   # addresses and networks (CIDR) that are allowed to push reports; behind a proxy, list the proxy's address; empty =
   # any
   from: []
-  # if the Raft commit of pushed reports is slow, acknowledge them as soon as a majority of the
-  # nodes has saved them to disk; false = always wait for the commit; default true
+  # if the cluster is slow to record pushed reports, answer the provider as soon as a majority of the nodes has saved
+  # them to disk; false = always wait until they are recorded; default true
   spool: true
 
 # Raft and the connections between nodes. A single node is also a cluster. To add nodes, see cluster.md.
@@ -172,8 +172,8 @@ cluster:
   # how long the Raft log keeps applied entries, which include texts and phone numbers; 10s to 2160h; use the same value
   # on all nodes; default 24h
   log_age: 24h
-  # keep the current cluster version after all nodes are upgraded, and refuse policy keys that it
-  # does not know; this keeps a way back; default false
+  # keep a way back to the old release: the cluster version does not rise after an upgrade, and policy keys that it does
+  # not know are refused; default false
   hold_version: false
 
 # The policy file.
@@ -210,12 +210,17 @@ message_log:
 # sources of AccessKeys and passwords; routes and queues refer to them by name
 credentials:
   default:
-    # The default source is "chain". It tries "env", "oidc", "profile" and "instance" in this order. "env" reads
-    # ALIBABA_CLOUD_ACCESS_KEY_ID, ALIBABA_CLOUD_ACCESS_KEY_SECRET and ALIBABA_CLOUD_SECURITY_TOKEN. "oidc" uses an
-    # identity provider's token, as in Alibaba Cloud's Kubernetes (ACK). "profile" and "file" read an AccessKey from a
-    # file. "instance" uses the RAM role of this ECS instance. "assume_role" assumes a role with the AccessKey of
-    # another entry. "smpp" reads the system_id and password for an SMPP route.
-    # "tencent" reads secret_id and secret_key for Tencent Cloud from a private file of two lines.
+    # where the key or the password comes from; default chain
+    #
+    #   chain        the first of env, oidc, profile and instance that has a key
+    #   file         an AccessKey in a file
+    #   profile      an AccessKey in an INI file
+    #   env          ALIBABA_CLOUD_ACCESS_KEY_ID, ALIBABA_CLOUD_ACCESS_KEY_SECRET and ALIBABA_CLOUD_SECURITY_TOKEN
+    #   instance     the RAM role of this ECS instance
+    #   oidc         an identity provider's token, as in Alibaba Cloud's Kubernetes (ACK)
+    #   assume_role  a role, which is assumed with the AccessKey of another entry
+    #   smpp         the system_id and password for an SMPP route, in a file
+    #   tencent      secret_id and secret_key for Tencent Cloud, in a private file of two lines
     source: chain
     # The path may be relative to this file, or $CREDENTIALS_DIRECTORY/name under systemd. The source "file" needs a
     # private file: AccessKey.csv, or two lines with access_key_id and access_key_secret. The names before the values
@@ -286,9 +291,10 @@ notify:
   # time in UTC+8, such as "09:00", of a daily post with yesterday's figures and the open problems; empty = none
   daily_at: ""
 
-# how long messages in a final state can be looked up; default 72h
+# how long a finished message stays in the state file, where clients can query it; the journal has its own retention;
+# default 72h
 retention: 72h
 
-# time that sessions get to finish their requests after SIGTERM; should be longer than each account's ack_within;
+# time that clients get to finish their requests when the node stops; make it longer than each account's ack_within;
 # default 20s
 drain_time: 20s

@@ -247,29 +247,58 @@ func keyList(t *testing.T, file string, keys, defaults []yamlKey) string {
 			level = "###"
 			links = append(links, fmt.Sprintf("[%s](#%s.%[1]s)", k.name, file))
 		}
-		fmt.Fprintf(&sections, "%s <a id=\"%s.%s\"></a>%[3]s\n\n%s", level, file, k.name, k.comment)
-		if k.value != "" {
-			sections.WriteString(defaultAndExample(k, defaults) + "\n\n")
-		}
+		fmt.Fprintf(&sections, "%s <a id=\"%s.%s\"></a>%[3]s\n\n%s", level, file, k.name, describe(t, k, defaults))
 	}
 	return strings.Join(links, ",\n") + "\n\n" + sections.String()
 }
 
-func defaultAndExample(k yamlKey, defaults []yamlKey) string {
-	switch i := indexOfKey(defaults, k.name); {
-	case i < 0 || slices.Contains(withoutDefault, k.name):
-		if k.value == `""` {
-			return "No default."
-		}
-		return fmt.Sprintf("No default. Example: `%s`", k.value)
-	case defaults[i].value == k.value:
-		return fmt.Sprintf("Default: `%s`", k.value)
-	default:
-		return fmt.Sprintf("Default: `%s`. Example: `%s`", defaults[i].value, k.value)
+// describe returns a key's comment, followed by its default and its example.
+func describe(t *testing.T, k yamlKey, defaults []yamlKey) string {
+	i := indexOfKey(defaults, k.name)
+	hasDefault := i >= 0 && !slices.Contains(withoutDefault, k.name)
+	switch {
+	case k.value == "":
+		return k.comment
+	case !hasDefault && k.value == `""`:
+		return k.comment + "No default.\n\n"
+	case !hasDefault:
+		return fmt.Sprintf("%sNo default. Example: `%s`\n\n", k.comment, k.value)
 	}
+	value := defaults[i].value
+	comment, remark := cutDefault(k.comment, value)
+	if m := namesADefault.FindString(comment); m != "" {
+		t.Errorf(`the comment of %s says %q; write "; default %s" at its end, or "(default)" after that value`, k.name, m, value)
+	}
+	text := fmt.Sprintf("%sDefault: `%s`%s", comment, value, remark)
+	if value != k.value {
+		text += fmt.Sprintf(". Example: `%s`", k.value)
+	}
+	return text + "\n\n"
 }
 
-// commentAbove returns the comment above a key as Markdown. Its indented lines are tables.
+var namesADefault = regexp.MustCompile(`(?i);\s+default\s+\S+|\bthe\s+default\s+(\w+\s+)?is\b|\(default\)`)
+
+// cutDefault removes the default value from a comment. The YAML file needs it there, but the page has
+// its own line for it. The remark is what followed the value, such as ", but 16 for CMPP".
+func cutDefault(comment, value string) (rest, remark string) {
+	bare := strings.Trim(value, `[]"`)
+	if bare == "" {
+		return comment, ""
+	}
+	quoted := `"?` + strings.ReplaceAll(regexp.QuoteMeta(escape(bare)), " ", `\s+`) + `"?`
+	comment = regexp.MustCompile(`(`+quoted+`)\s+\(default\)`).ReplaceAllString(comment, "$1")
+	clause := regexp.MustCompile(`(?s);\s+default\s+` + quoted + `([, ].*?)?\n\n`)
+	if m := clause.FindStringSubmatch(comment); m != nil {
+		return strings.Replace(comment, m[0], "\n\n", 1), strings.ReplaceAll(m[1], "\n", " ")
+	}
+	return comment, ""
+}
+
+// aside matches a sentence in brackets that has its own lines.
+var aside = regexp.MustCompile(`(?s)\n\((\p{Lu}.*?)\)\n`)
+
+// commentAbove returns the comment above a key as Markdown. Its indented lines are tables, and an aside
+// becomes a paragraph.
 func commentAbove(key *yaml.Node, lines []string) string {
 	end := key.Line - 1
 	if !strings.HasPrefix(strings.TrimLeft(lines[end], ` -"`), key.Value) {
@@ -292,5 +321,5 @@ func commentAbove(key *yaml.Node, lines []string) string {
 		}
 		comment.WriteString(line + "\n")
 	}
-	return strings.TrimLeft(comment.String(), "\n")
+	return aside.ReplaceAllString(strings.TrimLeft(comment.String(), "\n"), "\n\n$1\n")
 }
