@@ -72,7 +72,7 @@ func TestBehaviour(t *testing.T) {
 			list.wantNarrow(t, outcomes)
 		}
 	}
-	list.wantDocumented(t)
+	list.logUnused(t)
 }
 
 // chooseBuilds returns the releases that are the reference, and the build that must behave like them.

@@ -2,6 +2,7 @@ package releasedtest
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -12,7 +13,7 @@ type difference struct {
 	reason  string
 	last    string // the last release with the old behaviour; the entry also holds for earlier ones
 	kinds   []kind
-	upgrade string             // words from the line in upgrade.md that tells the users
+	upgrade string             // words from the line of the upgrade notes that tells the users
 	applies func(outcome) bool // selects the affected cases
 }
 
@@ -61,20 +62,37 @@ func (l *intendedList) wantNarrow(t *testing.T, outcomes []outcome) {
 	}
 }
 
-// wantDocumented checks that upgrade.md tells the users of each difference that has occurred.
-func (l *intendedList) wantDocumented(t *testing.T) {
+func (l *intendedList) logUnused(t *testing.T) {
 	t.Helper()
-	page := workingTree().file(t, "cmd/manual/en/upgrade.md")
 	for _, d := range intended {
-		// The page has the newest section first, and users read down to that of their version.
-		heading := fmt.Sprintf("\n## From cluster version %d\n", l.releases[l.index(d.last)].version)
-		newer, rest, _ := strings.Cut(page, heading)
-		own, _, _ := strings.Cut(rest, "\n## ")
-		switch notes := strings.Join(strings.Fields(newer+" "+own), " "); {
-		case !l.used[d.reason]:
+		if !l.used[d.reason] {
 			t.Logf("no case shows the intended difference %q", d.reason)
-		case !strings.Contains(notes, d.upgrade):
-			t.Errorf("upgrade.md lacks the words %q for the intended difference %q", d.upgrade, d.reason)
 		}
 	}
+}
+
+// Users read the upgrade notes from the newest section down to that of their release.
+func TestIntendedDifferencesAreInTheUpgradeNotes(t *testing.T) {
+	l := newIntendedList(t, releases(t))
+	pages := workingTree().file(t, "cmd/manual/en/upgrade.md") + workingTree().file(t, "cmd/manual/en/first-release.md")
+	notes := slices.DeleteFunc(strings.Split(pages, "\n## "), func(section string) bool { return !notesHeading.MatchString(section) })
+	for _, d := range intended {
+		title := notesTitle(t, l.releases[l.index(d.last)])
+		own := slices.IndexFunc(notes, func(section string) bool { return notesHeading.FindStringSubmatch(section)[1] == title })
+		read := strings.Join(strings.Fields(strings.Join(notes[:own+1], " ")), " ")
+		if !strings.Contains(read, d.upgrade) {
+			t.Errorf("the upgrade notes down to %q lack the words %q for the intended difference %q", title, d.upgrade, d.reason)
+		}
+	}
+}
+
+var notesHeading = regexp.MustCompile(`^(?:<a id="[^"]+"></a>)?(From [a-z ]*[\d.]+)`)
+
+// notesTitle returns how the heading of a release's notes begins.
+func notesTitle(t *testing.T, b build) string {
+	const firstWithNumber = 8
+	if b.version < firstWithNumber {
+		return fmt.Sprint("From cluster version ", b.version)
+	}
+	return "From " + strings.TrimSpace(b.file(t, "cmd/internal/buildinfo/VERSION"))
 }
