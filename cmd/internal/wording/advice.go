@@ -45,7 +45,8 @@ var failureAdvice = []advice{
 	{"hours", "hours", "095"},
 	{"client", "our_side", "ref_reused bad_coding bad_schedule bad_validity wrong_bind bad_field"},
 	{"list_too_large", "our_side", "list_too_large"},
-	{"pace", "again", "rate window"},
+	{"pace", "again", "rate"},
+	{"window", "again", "window"},
 	{"repeat", "again", "draining overloaded unavailable"},
 
 	// An operator must act.

@@ -119,9 +119,9 @@ func TestNextStepNamesTheAccountError(t *testing.T) {
 func TestNextStepCuresTheErr(t *testing.T) {
 	l := wordingFor(t, "en")
 	for err, cure := range map[string]string{
-		"061": "set the clock", "045": "top up", "048": "raise the sending limit", "059": "public addresses",
+		"061": "set the clock", "045": "top up", "048": "raise the sending limit", "059": "in the mainland",
 		"094": "web filter", "035": "same variables", "058": "test phones", "110": "unblock the signature", "053": "extension code",
-		"034": "lower batch",
+		"034": "lower batch", "029": "app_id", "060": "login for a message centre",
 	} {
 		failed := journal.Record{State: journal.StateFailed, Err: err, Code: "AnotherProvider"}
 		waiting := journal.Record{State: journal.StateWaiting}
@@ -145,6 +145,13 @@ func TestNextStepCuresTheErr(t *testing.T) {
 	wrongEndpoint := journal.Record{State: journal.StateFailed, Err: "036", Code: "InvalidVersion"}
 	if step := l.Summarize(wrongEndpoint, adminapi.Message{}, time.Now()).NextStep; !strings.Contains(step, "Correct the route's endpoint") {
 		t.Errorf("next step = %q, want the cure for a wrong endpoint", step)
+	}
+}
+
+// A stopped route fills an account's window. A slower client or a larger window does not cure that.
+func TestFullWindowPointsToTheProblems(t *testing.T) {
+	if step := wordingFor(t, "en").RefusalNextStep(refusedFor("window", "")); !strings.Contains(step, "smppctl problems") {
+		t.Errorf("next step = %q, want it to name the problems", step)
 	}
 }
 
