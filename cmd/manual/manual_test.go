@@ -176,6 +176,9 @@ func TestFirstPageShowsThePictureOfItsLanguage(t *testing.T) {
 			if kind, err := w.Header().Get("Content-Type"), xml.Unmarshal(w.Body.Bytes(), new(struct{})); kind != "image/svg+xml" || err != nil {
 				t.Errorf("%s: Content-Type = %q, error = %v", picture, kind, err)
 			}
+			if policy := w.Header().Get("Content-Security-Policy"); !strings.Contains(policy, "default-src 'none'") {
+				t.Errorf("%s: Content-Security-Policy = %q, want one that forbids scripts", picture, policy)
+			}
 		}
 	}
 }
