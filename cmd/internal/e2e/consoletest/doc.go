@@ -10,7 +10,8 @@
 //
 //	tasks_test.go        completes the tasks of the console's users
 //	on_call_test.go      completes the jobs of a day in Chinese, at the width of a phone
-//	pages_test.go        inspects the other pages, and takes the manual's screenshots
+//	design_test.go       inspects every page that a link leads to, and tries the menu and the copy button
+//	pages_test.go        logs in, and takes the manual's screenshots
 //	gallery_test.go      saves pictures of each page in both themes, for a review of the design
 //	updates_test.go      checks how an open page updates itself
 //	inspect_test.go      checks the layout and the accessibility of a page

@@ -3,39 +3,13 @@ package consoletest
 import (
 	"flag"
 	"os"
-	"path/filepath"
 	"regexp"
-	"strings"
 	"testing"
 
 	"github.com/chromedp/chromedp"
-	"github.com/chromedp/chromedp/kb"
 )
 
 var screenshots = flag.Bool("screenshots", false, "rewrite the pictures of the console's manual page")
-
-func TestPagesFitLongNames(t *testing.T) {
-	inBothLanguages(t, func(t *testing.T, b *browser) {
-		n := startNodeWithPast(t)
-		const account, route = "MEMBERWARNING01", "mainland_hangzhou_second_account"
-		reason := "https://tickets.example.com/" + strings.Repeat("0123456789", 8)
-		policy := strings.NewReplacer("system_id: slow", "system_id: "+account, "name: simulator", "name: "+route).Replace(n.ctl("policy", "show"))
-		file := filepath.Join(t.TempDir(), "policy.yaml")
-		must(t, os.WriteFile(file, []byte(policy), 0o600))
-		n.ctl("policy", "apply", file, "--yes", "--reason", reason)
-		n.ctl("pause", "account", account, "--reason", reason)
-		n.ctl("pause", "route", route, "--reason", reason)
-		for _, path := range []string{"/", "/accounts", "/accounts/bank", "/accounts/" + account, "/templates", "/policy", "/audit",
-			"/statistics?by=route&period=week", "/routes"} {
-			b.open(n.console() + path)
-			b.inspect()
-		}
-		b.openPanel(b.say("Resume", "恢复"))
-		b.inspect()
-		run(b, chromedp.KeyEvent(kb.Escape))
-		b.see("details:not([open]) > summary:focus", "")
-	})
-}
 
 func TestLoginAndPreferences(t *testing.T) {
 	inBothLanguages(t, func(t *testing.T, b *browser) {

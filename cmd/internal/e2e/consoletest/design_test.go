@@ -1,0 +1,115 @@
+package consoletest
+
+import (
+	"net/url"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/chromedp/cdproto/emulation"
+	"github.com/chromedp/chromedp"
+	"github.com/chromedp/chromedp/kb"
+)
+
+var (
+	// objectInPath matches the name of an account, template or message.
+	objectInPath = regexp.MustCompile(`^/(accounts|templates|messages)/[^/]+`)
+	// notAPage matches the links to files, and to the manual.
+	notAPage = regexp.MustCompile(`^/(manual|v1)/|\.\w+$`)
+)
+
+// The test follows the console's links, so it also inspects a page that is added later. Long names
+// and reasons must fit.
+func TestEveryPageKeepsTheDesign(t *testing.T) {
+	inBothLanguages(t, func(t *testing.T, b *browser) {
+		n := startNodeWithPast(t)
+		const account, route = "MEMBERWARNING01", "mainland_hangzhou_second_account"
+		reason := "https://tickets.example.com/" + strings.Repeat("0123456789", 8)
+		policy := strings.NewReplacer("system_id: slow", "system_id: "+account, "name: simulator", "name: "+route).Replace(n.ctl("policy", "show"))
+		file := filepath.Join(t.TempDir(), "policy.yaml")
+		must(t, os.WriteFile(file, []byte(policy), 0o600))
+		n.ctl("policy", "apply", file, "--yes", "--reason", reason)
+		n.ctl("pause", "account", account, "--reason", reason)
+		n.ctl("pause", "route", route, "--reason", reason)
+
+		// Axe needs long for a long list, so the list of messages is a short one.
+		links := []string{"/accounts/" + account, "/statistics?by=route&period=week", "/messages?state=failed&account=otp&since=1h", "/"}
+		seen := map[string]bool{}
+		for ; len(links) > 0; links = links[1:] {
+			to, err := url.Parse(links[0])
+			must(t, err)
+			kind := objectInPath.ReplaceAllString(to.Path, "/$1/*")
+			if seen[kind] || notAPage.MatchString(to.Path) {
+				continue
+			}
+			seen[kind] = true
+			b.open(n.console() + links[0])
+			b.inspect()
+			links = append(links, eval[[]string](b, `[...document.querySelectorAll('a[href^="/"]')].map(a => a.getAttribute('href'))`)...)
+		}
+		for _, kind := range []string{"/audit", "/policy/edit", "/messages/*", "/templates/*/resend", "/accounts/*/remove", "/test"} {
+			if !seen[kind] {
+				t.Errorf("no link leads to %s", kind)
+			}
+		}
+
+		b.open(n.console() + "/routes")
+		b.focus("td summary", b.say("Resume", "恢复"))
+		run(b, chromedp.KeyEvent("\r"))
+		b.inspect()
+	})
+}
+
+// openDeliveredMessage sends a message, and opens its page.
+func (b *browser) openDeliveredMessage(n *node) {
+	n.ctl("send", "--addr", n.Addr("SMPP"), "--account", "test", "--phone", customerPhone, "--text", "hello")
+	await(b.t, func() error {
+		b.open(n.console() + "/messages/0000000001")
+		return b.find(".verdict.ok", "")
+	})
+}
+
+func TestMenuAndCopyButton(t *testing.T) {
+	withANode(t, func(t *testing.T, b *browser, n *node) {
+		b.openDeliveredMessage(n)
+		b.openPanel("…")
+		b.checkForm()
+		eval[int](b, `document.activeElement.blur(); document.querySelector('.facts').append('old'); update()`)
+		b.see(".menu[open] .act[open] button", "")
+		run(b, chromedp.KeyEvent(kb.Escape))
+		b.see(".menu[open] .act:not([open]) > summary:focus", "")
+		run(b, chromedp.KeyEvent(kb.Escape))
+		b.see(".menu:not([open]) > summary:focus", "")
+		b.openPanel("…")
+		eval[bool](b, `!document.querySelector('h1').click()`)
+		b.see(".menu:not([open], :has([open]))", "")
+
+		// A page that comes over plain HTTP from another machine has no navigator.clipboard.
+		eval[bool](b, `delete Navigator.prototype.clipboard`)
+		b.focus("#customer button", "")
+		run(b, chromedp.KeyEvent("\r"))
+		b.see("#customer button", b.say("Copied", "已复制"))
+		b.focus("header [name=q]", "")
+		run(b, chromedp.KeyEvent("v", chromedp.KeyModifiers(2)))
+		if got, want := eval[string](b, `document.activeElement.value`), eval[string](b, `document.querySelector('.copy').innerText`); got != want {
+			t.Errorf("pasted text = %q, want %q", got, want)
+		}
+	})
+}
+
+func TestPagesWorkWithoutScripts(t *testing.T) {
+	withANode(t, func(t *testing.T, b *browser, n *node) {
+		_, err := chromedp.Call(b.tab, emulation.SetScriptExecutionDisabled, emulation.SetScriptExecutionDisabledParams{Value: true})
+		must(t, err)
+		b.openDeliveredMessage(n)
+		b.see("html:not(.scripted) .copy", "")
+		b.openPanel("…")
+		if b.find("button[type=button]", "") == nil {
+			t.Error("the page shows a button that needs a script")
+		}
+		b.follow(confirmButton, "")
+		b.see(".verdict.ok", "1")
+	})
+}
