@@ -73,26 +73,28 @@ func (b *browser) openDeliveredMessage(n *node) {
 
 func TestMenuAndCopyButton(t *testing.T) {
 	withANode(t, func(t *testing.T, b *browser, n *node) {
-		b.openDeliveredMessage(n)
-		b.openPanel("…")
+		record := b.say("Record", "抓包")
+		b.open(n.console() + "/accounts/test")
+		b.openPanel(record)
 		b.checkForm()
-		eval[int](b, `document.activeElement.blur(); document.querySelector('.facts').append('old'); update()`)
-		b.see(".menu[open] .act[open] button", "")
+		eval[int](b, `document.activeElement.blur(); document.querySelector('.menu form').append('outdated'); update()`)
+		b.see(".menu[open] .act[open]", "outdated")
 		run(b, chromedp.KeyEvent(kb.Escape))
 		b.see(".menu[open] .act:not([open]) > summary:focus", "")
 		run(b, chromedp.KeyEvent(kb.Escape))
 		b.see(".menu:not([open]) > summary:focus", "")
-		b.openPanel("…")
+		b.openPanel(record)
 		eval[bool](b, `!document.querySelector('h1').click()`)
 		b.see(".menu:not([open], :has([open]))", "")
 
 		// A page that comes over plain HTTP from another machine has no navigator.clipboard.
+		b.openDeliveredMessage(n)
 		eval[bool](b, `delete Navigator.prototype.clipboard`)
 		b.focus("#customer button", "")
 		run(b, chromedp.KeyEvent("\r"))
 		b.see("#customer button", b.say("Copied", "已复制"))
 		b.focus("header [name=q]", "")
-		run(b, chromedp.KeyEvent("v", chromedp.KeyModifiers(2)))
+		run(b, chromedp.KeyEvent("v", chromedp.KeyModifiers(chromedp.ModifierCtrl)))
 		if got, want := eval[string](b, `document.activeElement.value`), eval[string](b, `document.querySelector('.copy').innerText`); got != want {
 			t.Errorf("pasted text = %q, want %q", got, want)
 		}

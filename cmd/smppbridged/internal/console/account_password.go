@@ -61,6 +61,9 @@ func showPassword(r *request, fault formFault) error {
 	case !v.CMPP:
 		v.Panels = []panel{step(adminapi.PasswordBegin, r.t("password.begin_effect"))}
 	}
+	if !v.CMPP { // A CMPP account's form has the blue button.
+		v.Panels[0].Primary = !v.Panels[0].Danger
+	}
 	p := page{Template: "account_password.html", Title: r.t("password.title", id), Status: fault.Status, View: v}
 	if fault.Text == "" {
 		p.Refresh = statusInterval
