@@ -83,7 +83,7 @@ func TestEmptyBalanceIsPostedOnceAndRecovers(t *testing.T) {
 	c.mustSubmit("13900000002", "hello")
 	other.eventually("the group hears of the problem", func() bool { return group.posts("下一步：请到服务商控制台充值") > 0 })
 	user := userAt(t, other.httpAddr.String())
-	user.browse(200, "/routes").shows(`class="red"`, "Top up the account", `href="/manual/configs/RUNBOOK.md#route-stopped"`, `!<a href="/routes">Alibaba`)
+	user.browse(200, "/routes").shows(`"verdict bad"`, "Top up the account", `href="/manual/configs/RUNBOOK.md#route-stopped"`, `!<a href="/routes">Alibaba`)
 
 	other.eventually("the post is recorded", func() bool { return other.store.RecordCount("notified") > 0 })
 	other.eventually("the transfer", func() bool { return leader.cluster.Transfer(t.Context(), other.opts.NodeID) == nil })

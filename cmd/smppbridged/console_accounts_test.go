@@ -118,5 +118,5 @@ func TestConsoleTemplates(t *testing.T) {
 
 	c.browse(200, path).submit(303, "Pause SMS_100000003").leadsTo(path)
 	c.browse(200, "/templates").shows(">paused<")
-	c.browse(200, path).shows(": paused", "Resume SMS_100000003")
+	c.browse(200, path).shows(`"verdict warn"`, "paused", "Resume SMS_100000003")
 }

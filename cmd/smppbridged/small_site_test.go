@@ -213,7 +213,7 @@ func TestRestartForgetsNeitherTheBalanceNorTheClient(t *testing.T) {
 	awaitProblem(s, "LoginsFail", "otp")
 
 	rootOf(s).expect(200, `POST /v1/brakes {"kind":"account","name":"otp"}`)
-	rootOf(s).browse(200, "/accounts/otp").shows("otp: 2 problems · ")
+	rootOf(s).browse(200, "/accounts/otp").shows(`"verdict bad"`, ">paused<")
 }
 
 func TestRefusedRequestsAddUpInACluster(t *testing.T) {

@@ -133,7 +133,7 @@ func TestPhoneChecksTheClusterSeesWhyARouteIsDownAndPauses(t *testing.T) {
 	b.see("#route-stopped:target", "")
 
 	b.open(n.console() + "/nodes")
-	b.see("h1", "有 3 个")
+	b.see(".verdict", "3 个节点")
 	b.fits()
 
 	simulate("DELETE", "")

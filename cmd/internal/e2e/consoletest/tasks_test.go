@@ -35,9 +35,9 @@ func TestShiftLeaderOpensTheErrorsBehindAFallingRate(t *testing.T) {
 		b.openPanel(b.say("table", "数据表"))
 		b.inspect()
 		b.follow(verdictButton, b.say("Open the template", "打开模板"))
-		b.see("h1", "%")
+		b.see(".verdict.bad", failingTemplate)
 		b.see(".facts", failingTemplate)
-		b.inspect()
+		b.fits()
 
 		b.follow("nav a", b.say("Overview", "概览"))
 		reason := b.say("not registered with the carrier", "签名未在运营商报备")
@@ -47,7 +47,7 @@ func TestShiftLeaderOpensTheErrorsBehindAFallingRate(t *testing.T) {
 		if rows := eval[string](b, "document.querySelector('#messages').innerText"); strings.Count(rows, reason) != signatureErrors {
 			t.Errorf("the reason %q appears in %d rows, want %d", reason, strings.Count(rows, reason), signatureErrors)
 		}
-		b.inspect()
+		b.fits()
 	})
 }
 
@@ -73,7 +73,7 @@ func TestOperatorPausesAndResumesAnAccount(t *testing.T) {
 
 		b.follow(`main a[href="/accounts/test"]`, "")
 		b.openPanel(b.say("Resume…", "恢复…"))
-		b.inspect()
+		b.fits()
 		b.follow(confirmButton, b.say("Resume", "恢复"))
 		b.see("summary", b.say("Pause…", "暂停…"))
 		b.open(message)
@@ -81,7 +81,6 @@ func TestOperatorPausesAndResumesAnAccount(t *testing.T) {
 
 		b.follow("nav a", b.say("Audit", "操作记录"))
 		b.see("main table", "wrong amounts")
-		b.inspect()
 	})
 }
 
@@ -96,7 +95,6 @@ func TestOperatorChangesThePolicyAndRollsItBack(t *testing.T) {
 		}
 		b.open(n.console() + "/policy")
 		b.follow("main a", b.say("Edit…", "编辑…"))
-		b.inspect()
 		eval[bool](b, `(e => !e.setSelectionRange(...Array(2).fill(e.value.indexOf('5, burst'))))(document.querySelector('[name=document]'))`)
 		b.fill("[name=document]", "2")
 		b.follow("main button", b.say("Show the difference", "查看差异"))
@@ -112,9 +110,9 @@ func TestOperatorChangesThePolicyAndRollsItBack(t *testing.T) {
 
 		undo := b.say("Undo version 2", "撤回第 2 版")
 		b.openPanel(undo)
-		b.inspect()
+		b.fits()
 		b.follow(confirmButton, undo)
-		b.see("h1", b.say("version 3", "第 3 版"))
+		b.see(".verdict", b.say("version 3", "第 3 版"))
 		expectPolicy("rate: 5,")
 	})
 }
@@ -125,9 +123,10 @@ func TestOperatorRecognisesADeadNode(t *testing.T) {
 	inBothLanguages(t, func(t *testing.T, b *browser) {
 		nodes := startCluster(t)
 		b.open(nodes[1].console() + "/nodes")
-		b.see("h1", b.say("3 of 3", "有 3 个"))
+		b.see(".verdict.ok", b.say("All 3", "3 个节点"))
 		must(t, nodes[0].Cmd.Process.Kill())
 		b.see("h1", b.say("2 of 3", "有 2 个"))
+		b.see(".verdict.bad", "n1")
 		b.see("#node-table tr:has(.bad)", "n1")
 		b.inspect()
 		b.follow("nav a", b.say("Overview", "概览"))

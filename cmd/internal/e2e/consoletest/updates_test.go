@@ -33,6 +33,6 @@ func TestUpdatesKeepAnOpenPanelAndShowTheirAge(t *testing.T) {
 		if seconds := eval[int](b, `document.activeElement.blur(); update()`); seconds != 0 {
 			t.Errorf("update interval after the trial = %d s, want 0", seconds)
 		}
-		b.see("h1", b.say("version 3", "第 3 版"))
+		b.see(".verdict", b.say("version 3", "第 3 版"))
 	})
 }

@@ -1,6 +1,7 @@
 nodes.title: ["{1} of {2} nodes run", "{2} 个节点中有 {1} 个在运行"]
 nodes.title.one: ["1 of {2} nodes runs", "{2} 个节点中有 1 个在运行"]
-nodes.single: ["The only node runs", "单节点运行正常"]
+nodes.well: ["All {1} nodes run", "{1} 个节点均在运行"]
+nodes.well.one: ["The only node runs", "单节点运行正常"]
 nodes.no_spare: ["If one more node stops, nothing is accepted.", "若再停一个节点，将无法受理短信。"]
 nodes.no_majority: ["This node reaches no majority. Start the other nodes, or open the console of another node.", "本节点无法连接半数以上的节点。请启动其他节点，或打开其他节点的控制台。"]
 nodes.node: ["Node", "节点"]

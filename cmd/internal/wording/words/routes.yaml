@@ -1,4 +1,7 @@
 routes.title: ["Usable routes: {1} of {2}", "{2} 个通道中有 {1} 个可用"]
+routes.well: ["All {1} routes work", "{1} 个通道均正常"]
+routes.well.one: ["The only route works", "通道正常"]
+routes.unknown_title: ["The routes cannot be checked", "无法检查通道"]
 routes.unknown: ["The state of the routes is unknown, because no leader answers.", "主节点无响应，通道状态未知。"]
 routes.route: ["Route", "通道"]
 routes.state: ["State", "状态"]

@@ -10,7 +10,6 @@ period.range: ["{1} to {2}", "{1} 至 {2}"]
 period.from: ["First day", "开始日期"]
 period.to: ["Last day", "结束日期"]
 period.show: ["Show", "查看"]
-period.heading: ["{1}: {2} delivered ({3})", "{1}：送达率 {2}（{3}）"]
 period.bad_dates: ["Choose dates such as 2026-01-05. The first day must not be after the last day or today, and a period has at most {1} days.", "请选择形如 2026-01-05 的日期。开始日期不能晚于结束日期或今天，时段最长 {1} 天。"]
 period.not_kept: ["The journal keeps no messages from before {1}.", "{1} 之前的短信记录已不再保留。"]
 

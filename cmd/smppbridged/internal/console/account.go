@@ -100,18 +100,3 @@ func accountPage(r *request) error {
 	}
 	return r.render(page{Template: "account.html", Title: r.t("account.title", id), Refresh: statusInterval, View: v})
 }
-
-// objectHeading returns the heading of a template page. The status is a translation key, or "".
-func objectHeading(r *request, title, status string, problems problemList) string {
-	switch {
-	case status != "" && problems.Class() == "bad":
-		return r.t("account.heading", title, r.t("account.problems", len(problems.Rows))+" · "+r.t(status))
-	case status != "":
-		return r.t("account.heading", title, r.t(status))
-	case len(problems.Rows) > 0:
-		return r.t("account.heading", title, r.t("account.problems", len(problems.Rows)))
-	case problems.Failed:
-		return title
-	}
-	return r.t("account.heading", title, r.t("account.fine"))
-}

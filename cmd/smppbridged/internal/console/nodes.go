@@ -30,6 +30,7 @@ type nodeRow struct {
 }
 
 type nodesView struct {
+	Verdict  verdict
 	Table    nodeTable
 	Problems problemList
 }
@@ -41,7 +42,12 @@ func nodesPage(r *request) error {
 		return err
 	}
 	table.addDetails(r)
-	view := nodesView{table, list.under("/nodes")}
+	answer := verdict{State: stateFine, Sentence: r.t("nodes.well", table.Total)}
+	if table.Up < table.Total { // The problem is still pending.
+		answer = verdict{State: stateLost, Sentence: r.t("nodes.title", table.Up, table.Total)}
+	}
+	view := nodesView{Table: table}
+	view.Verdict, view.Problems = r.judge(list.under("/nodes"), answer)
 	return r.render(page{Template: "nodes.html", Title: r.t("nav.nodes"), Refresh: statusInterval, View: view})
 }
 

@@ -11,6 +11,7 @@ import (
 
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/policytext"
+	"smppbridge/cmd/internal/wording"
 	"smppbridge/cmd/smppbridged/internal/policychange"
 	"smppbridge/cmd/smppbridged/internal/trial"
 	"smppbridge/configs"
@@ -20,6 +21,8 @@ import (
 const maxDiffLines = 2000
 
 type policyView struct {
+	Verdict    verdict
+	Problems   problemList
 	Versions   []adminapi.PolicyVersion // newest first
 	Current    adminapi.PolicyVersion
 	Selected   uint64 // the page compares this version with the previous one
@@ -64,7 +67,21 @@ func policyPage(r *request) error {
 	if view.Trial, view.TrialError = loadPolicyTrial(r, view.Current.Version); view.Trial != nil {
 		p.Refresh = statusInterval
 	}
+	view.judge(r, r.problems().under("/policy"))
 	return r.render(p)
+}
+
+// judge sets the verdict. A trial comes before the problems, which are about earlier versions.
+func (v *policyView) judge(r *request, own problemList) {
+	if t := v.Trial; t != nil {
+		v.Problems = own
+		v.Verdict = verdict{State: stateWaits, Sentence: r.t("policy.on_trial", t.Version, t.Account)}
+		v.Verdict.Detail = r.t("policy.trial_plan", wording.FormatDateTime(t.Until), t.Account)
+		return
+	}
+	inForce := verdict{State: stateFine, Sentence: r.t("policy.in_force", v.Current.Version)}
+	inForce.Detail = r.t("policy.applied", r.words.Author(v.Current.By), wording.FormatDateTime(v.Current.At))
+	v.Verdict, v.Problems = r.judge(own, inForce)
 }
 
 func policyUndoPanel(r *request, inForce adminapi.PolicyVersion) *panel {

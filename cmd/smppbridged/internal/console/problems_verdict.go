@@ -3,6 +3,7 @@ package console
 import (
 	"slices"
 
+	"smppbridge/bridge/policy"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/alerts"
 	"smppbridge/cmd/internal/wording"
@@ -117,4 +118,25 @@ func (t trouble) well(r *request, key string) verdict {
 // from their phones.
 func stopsAccount(p *problemRow) bool {
 	return p.Kind != adminapi.KindAccount && (p.Serious || p.Alert.Effect == alerts.Paused)
+}
+
+// judge returns the verdict of a page that counts no refusals: its worst problem, or else the given
+// one. It also returns the other problems.
+func (r *request) judge(own problemList, otherwise verdict) (verdict, problemList) {
+	t := trouble{problems: own}
+	v, rest := t.worst(r)
+	switch {
+	case v.Sentence == "":
+		if v = otherwise; v.State == stateFine && t.problemsUnknown() {
+			v.State = stateWaits
+		}
+	case v.Button != nil || v.Ask != "":
+	case own.Rows[0].Alert.Effect == alerts.Paused: // The cure is on this page.
+		resume := newPausePanel(r, own.Rows[0].Kind, own.Rows[0].Object, &policy.Pause{})
+		resume.Primary, v.Panel = true, &resume.panel
+	default: // This page has only the cause, so the runbook is the next step.
+		v.Links = slices.DeleteFunc(v.Links, func(l link) bool { return l.URL == own.Rows[0].Runbook })
+		r.suggest(&v, "cure.runbook", own.Rows[0].Runbook)
+	}
+	return v, rest
 }

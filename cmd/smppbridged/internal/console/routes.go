@@ -34,6 +34,7 @@ type routeRow struct {
 }
 
 type routesView struct {
+	Verdict  verdict
 	Table    routeTable
 	Problems problemList
 	Search   string // text that the listed route names must contain
@@ -43,7 +44,8 @@ type routesView struct {
 
 func routesPage(r *request) error {
 	list := r.problems()
-	view := routesView{Table: r.routeTable(list), Problems: list.under("/routes"), Search: r.FormValue("name")}
+	view := routesView{Table: r.routeTable(list), Search: r.FormValue("name")}
+	view.Verdict, view.Problems = r.judge(list.under("/routes"), view.Table.answer(r))
 	view.Long = view.Table.Total > shortList
 	rows := slices.DeleteFunc(view.Table.Rows, func(x routeRow) bool { return !r.wantsName(x.Name) })
 	view.More = max(len(rows)-maxShownRoutes, 0)
@@ -52,6 +54,19 @@ func routesPage(r *request) error {
 		view.Table.Rows[i].Pause = new(r.routePanel(row))
 	}
 	return r.render(page{Template: "routes.html", Title: r.t("nav.routes"), Refresh: statusInterval, View: view})
+}
+
+// answer returns the verdict for the time without a problem.
+func (t routeTable) answer(r *request) verdict {
+	switch {
+	case t.Unknown:
+		v := verdict{State: stateNeedsYou, Sentence: r.t("routes.unknown_title")}
+		r.suggest(&v, "cure.nodes", "/nodes")
+		return v
+	case t.Working < t.Total || t.Total == 0:
+		return verdict{State: stateNeedsYou, Sentence: r.t("routes.title", t.Working, t.Total)}
+	}
+	return verdict{State: stateFine, Sentence: r.t("routes.well", t.Total)}
 }
 
 // wantsName reports whether name contains the text that the user typed into the page's search

@@ -26,6 +26,7 @@ func markVariables(text string) template.HTML {
 
 type templatesView struct {
 	ranking
+	Verdict    verdict
 	Problems   problemList
 	PauseError error
 	Explain    explainView
@@ -62,8 +63,24 @@ func templatesPage(r *request) error {
 		v.Rows = append(v.Rows, &rankedRow{Name: t.Code, Text: t.Text, Title: templateName(own), Status: templateStatus(pauses[t.Code], own)})
 	}
 	v.rank(r, adminapi.KindTemplate, r.lastHour(journal.Filter{}), v.Problems.plain(), maxRankedRows)
+	v.Verdict, v.Problems = r.judge(v.Problems, v.answer(r))
 	v.Long = v.Total+len(v.Unused.Rows) > shortList
 	return r.render(page{Template: "sms_templates.html", Title: r.t("nav.templates"), Refresh: everyMinute, View: v})
+}
+
+// answer returns the verdict for the time without a problem.
+func (v *templatesView) answer(r *request) verdict {
+	switch {
+	case v.Troubled > 0:
+		answer := verdict{State: stateNeedsYou, Sentence: r.t("templates.troubled", v.Troubled, v.Total)}
+		if len(v.Rows) > 0 && v.Rows[0].Status != "" { // The search may hide them.
+			r.suggest(&answer, "cure.template", templateURL(v.Rows[0].Name))
+		}
+		return answer
+	case v.Total == 0:
+		return verdict{State: stateWaits, Sentence: r.t("templates.none")}
+	}
+	return verdict{State: stateFine, Sentence: r.t("templates.well", v.Total)}
 }
 
 // A templateApproval is the review state of a template in one Alibaba Cloud account.
@@ -133,6 +150,7 @@ func templateStatus(pause *policy.Pause, approvals []templateApproval) (status s
 
 type templateView struct {
 	adminapi.Template
+	Verdict      verdict
 	Heading      string
 	PhoneTexts   []phoneText // the approved wordings that differ from it
 	MoreAccounts int
@@ -141,6 +159,7 @@ type templateView struct {
 	Paused       *policy.Pause
 	PauseError   error
 	Pause        pausePanel
+	Resend       link
 	Today        shareChart
 	Traffic      traffic
 	Explain      explainView
@@ -200,15 +219,21 @@ func templatePage(r *request) error {
 		v.MoreAccounts, v.Accounts = len(v.Accounts)-maxTemplateAccounts, v.Accounts[:maxTemplateAccounts]
 	}
 	title := r.t("template.title", code)
-	name, status := cmp.Or(templateName(v.Approvals), title), templateStatus(v.Paused, v.Approvals)
-	v.Heading = objectHeading(r, name, status, v.Problems)
-	if status == "" && v.Traffic.Results() > 0 {
-		v.Heading = r.t("template.heading", name, deliveredShare(v.Traffic.Sums))
-		if when.Name != periodHour {
-			v.Heading = r.t("period.heading", name, deliveredShare(v.Traffic.Sums), when.Title)
-		}
-	}
+	v.Heading, v.Resend = cmp.Or(templateName(v.Approvals), title), r.linkTo(templateURL(code)+"/resend", "template.resend")
+	v.Verdict, v.Problems = r.judge(v.Problems, v.answer(r))
 	return r.render(page{Template: "sms_template.html", Title: title, Refresh: everyMinute, View: v})
+}
+
+// answer returns the verdict for the time without a problem.
+func (v *templateView) answer(r *request) verdict {
+	if status := templateStatus(v.Paused, v.Approvals); status != "" {
+		return verdict{State: stateNeedsYou, Sentence: r.t("messages.because", v.Code, r.t(status))}
+	}
+	answer := verdict{State: stateFine, Sentence: r.t("template.well")}
+	if v.Traffic.Results() > 0 {
+		answer.Detail = r.t("template.delivered", v.Traffic.Period.Title, deliveredShare(v.Traffic.Sums))
+	}
+	return answer
 }
 
 type explainView struct {

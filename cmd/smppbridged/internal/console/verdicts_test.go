@@ -39,7 +39,7 @@ type site struct {
 	language string            // default: English
 }
 
-// open returns the HTML of Overview, of the list of accounts, or of the account's page.
+// open returns the HTML of Overview, of the list of accounts, of the account's page, or of one of otherPages.
 func (s site) open(t *testing.T, path string) string {
 	t.Helper()
 	account := `{"accounts":[{"system_id":"a"` + s.account + `}]}`
@@ -62,6 +62,9 @@ func (s site) open(t *testing.T, path string) string {
 		r.caller = operator
 	}
 	show := map[string]func(*request) error{"/": overviewPage, "/accounts": accountsPage, "/accounts/a": accountPage}[path]
+	if show == nil {
+		show = otherPages[path]
+	}
 	if err := show(r); err != nil {
 		t.Fatal(err)
 	}
