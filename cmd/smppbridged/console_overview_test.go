@@ -83,7 +83,8 @@ func TestConsoleShowsAnAccountWithAnUploadAsMoving(t *testing.T) {
 	viewer, other := s.user("all", "view"), s.user("other", "view", "slow")
 	s.root.expect(200, "PUT /v1/accounts/otp/upload hello")
 	viewer.browse(200, "/accounts?name=otp").shows(">moving<")
+	s.verdictShows(viewer, "/accounts/otp", "A system is moving")
 	want(t, "uploads that a limited user sees", other.expect(200, "GET /v1/uploads").field("accounts"), "[]")
 	s.root.expect(200, "DELETE /v1/accounts/otp/upload")
-	viewer.browse(200, "/accounts?name=otp").shows("!>moving<")
+	s.verdictShows(viewer, "/accounts/otp", "No message has arrived")
 }

@@ -41,8 +41,7 @@ func (v *accountView) withoutTrouble(r *request, own trouble, others problemList
 	a := v.Account
 	switch reason := usedUpLimit(a.Blocked); {
 	case reason != "":
-		answer = verdict{State: stateNeedsYou, Sentence: r.words.Word("refusal."+reason, reason), Detail: r.t("account.will_refuse")}
-		r.leadTo(&answer, r.refusalCure(refusals.Group{Account: a.SystemID, Reason: reason}).link)
+		answer = r.usedUpVerdict(a.SystemID, reason)
 	case len(others.Rows) > 0:
 		answer = verdict{State: stateNeedsYou, Sentence: r.t("account.gateway"), Detail: others.Rows[0].Sentence}
 		r.suggest(&answer, "cure.overview", "/")
@@ -55,7 +54,7 @@ func (v *accountView) withoutTrouble(r *request, own trouble, others problemList
 	case v.Moving:
 		answer = verdict{State: stateWaits, Sentence: r.t("account.is_moving"), Detail: r.t("account.is_moving.how")}
 		r.suggest(&answer, "cure.continue_moving", textsURL(a.SystemID))
-	case a.Bound == 0 && isIdle(r, a.SystemID):
+	case a.Bound == 0 && v.Traffic.Accepted == 0 && isIdle(r, a.SystemID):
 		answer = verdict{State: stateWaits, Sentence: r.t("account.idle", idleDays), Detail: r.t("steps.move")}
 		r.suggest(&answer, "texts.label", textsURL(a.SystemID))
 	default:
@@ -67,7 +66,8 @@ func (v *accountView) withoutTrouble(r *request, own trouble, others problemList
 // isIdle reports whether an account surely has no message in the last idleDays.
 func isIdle(r *request, id string) bool {
 	since := journal.DayOf(r.now).Start().AddDate(0, 0, -idleDays)
-	counts, err := r.sharedCounts(everyMinute, journal.Filter{Account: id, Since: since})
+	q := journal.CountQuery{Filter: journal.Filter{Account: id, Since: since}}
+	counts, err := adminapi.CountMessages.Call(r.Context(), shared{r, everyMinute}, q, nil)
 	return err == nil && counts.Total.Accepted == 0 && len(counts.Missing) == 0
 }
 
@@ -79,6 +79,13 @@ func usedUpLimit(blocked []string) string {
 		}
 	}
 	return ""
+}
+
+// usedUpVerdict is for a limit that has refused nothing yet.
+func (r *request) usedUpVerdict(account, reason string) verdict {
+	v := verdict{State: stateNeedsYou, Sentence: r.words.Word("refusal."+reason, reason), Detail: r.t("account.will_refuse", account)}
+	r.leadTo(&v, r.refusalCure(refusals.Group{Account: account, Reason: reason}).link)
+	return v
 }
 
 // check completes one of an account's checks. A problem or refusal of its topic replaces the facts.

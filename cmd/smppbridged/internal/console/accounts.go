@@ -12,6 +12,9 @@ import (
 	"smppbridge/store/journal"
 )
 
+// uploadsEvery is how long viewers share the list of uploads.
+const uploadsEvery = 2 * time.Second
+
 type accountsView struct {
 	accountsTable
 	Verdict  verdict // has no sentence if no account is in trouble
@@ -48,6 +51,7 @@ type accountRow struct {
 	Word        string       // a translation key
 	Refusals    linkedNumber // in the table's period
 	Lost        bool         // some of those refusals are lost
+	UsedUp      string       // the reason for which the next submit would be lost
 	Outbox      int
 	Connections connections
 }
@@ -82,7 +86,7 @@ func (table *accountsTable) fill(r *request, t trouble, period journal.Filter, r
 	table.Accounts, table.Worst = map[string]*accountRow{}, stateNeedsYou
 	states := newAccountStates(r, t)
 	for _, a := range report.Accounts {
-		row := &accountRow{Outbox: a.Outbox, Connections: connections{HTTP: a.HTTP}}
+		row := &accountRow{UsedUp: usedUpLimit(a.Blocked), Outbox: a.Outbox, Connections: connections{HTTP: a.HTTP}}
 		ranked := &rankedRow{Name: a.SystemID, Refused: a.Refused}
 		row.State, row.Word = states.of(r, a)
 		if row.State == stateLost || row.State == stateNeedsYou {
@@ -142,7 +146,7 @@ func (s accountStates) of(r *request, a accountSummary) (state, string) {
 	case a.Pause != nil:
 		return stateNeedsYou, "pause.state"
 	case problem != nil && (problem.Serious || !hasLost):
-		return problem.State(), s.trouble.cureFor(r, problem).word("problems." + problem.Severity)
+		return problem.State(), s.trouble.refine(r, *problem).Cure.word("problems." + problem.Severity)
 	case hasLost:
 		return stateLost, r.refusalCure(lost).word("trouble.refused")
 	case usedUpLimit(a.Blocked) != "":
@@ -167,7 +171,6 @@ func (c cure) word(fallback string) string {
 
 // movingAccounts returns the accounts that have uploaded texts.
 func (r *request) movingAccounts() []string {
-	// The call is not shared, because it reads only a few records of this node. A page is usable without it.
-	uploads, _ := adminapi.ListUploads.Call(r.Context(), r, adminapi.Empty{}, nil)
+	uploads, _ := adminapi.ListUploads.Call(r.Context(), shared{r, uploadsEvery}, adminapi.Empty{}, nil) // A page is usable without them.
 	return uploads.Accounts
 }

@@ -139,9 +139,9 @@ func (r *request) mayOpen(target string) bool {
 func (r *request) leadTo(v *verdict, cure link) {
 	switch {
 	case !cure.Allowed && r.caller.IsLimited():
-		v.Ask = r.t("cure.ask_gateway")
+		v.Ask = r.t("cure.ask_gateway", cure.Label)
 	case !cure.Allowed:
-		v.Ask = r.t("cure.ask_role")
+		v.Ask = r.t("cure.ask_role", cure.Label)
 	case cure.URL != r.URL.EscapedPath():
 		v.Button = &cure
 	}

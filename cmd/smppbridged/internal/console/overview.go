@@ -1,6 +1,8 @@
 package console
 
 import (
+	"slices"
+
 	"smppbridge/cmd/internal/wording"
 	"smppbridge/store/journal"
 )
@@ -60,13 +62,14 @@ func overviewPage(r *request) error {
 }
 
 func (v *overviewView) withoutTrouble(r *request, t trouble) (answer verdict) {
+	usedUp := slices.IndexFunc(v.Accounts.Rows, func(row *rankedRow) bool { return v.Accounts.Accounts[row.Name].UsedUp != "" })
 	switch {
 	case t.problemsUnknown() || v.Nodes.Up < v.Nodes.Total || v.Routes.Unknown || v.AccountsError != nil:
 		answer = verdict{State: stateNeedsYou, Sentence: r.t("overview.unknown")}
 		r.leadTo(&answer, link{r.t("cure.nodes"), "/nodes", r.mayOpen("/nodes")})
-	case v.Accounts.Troubled > 0: // A limit is used up, but no submit has been refused yet.
-		answer = verdict{State: stateNeedsYou, Sentence: r.t("accounts.troubled", v.Accounts.Troubled, v.Accounts.Total)}
-		r.suggest(&answer, "done.account", accountURL(v.Accounts.Rows[0].Name))
+	case usedUp >= 0:
+		account := v.Accounts.Rows[usedUp].Name
+		answer = r.usedUpVerdict(account, v.Accounts.Accounts[account].UsedUp)
 	case v.FirstSteps.Remaining > 0:
 		next := v.FirstSteps.next()
 		answer = verdict{State: stateReady, Sentence: r.t("steps.heading", v.FirstSteps.Remaining), Detail: r.t("steps.lead")}

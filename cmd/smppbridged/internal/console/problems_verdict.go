@@ -34,7 +34,7 @@ func (t trouble) worst(r *request) (v verdict, rest problemList) {
 	rest = t.problems
 	rest.Rows = slices.Clone(rest.Rows)
 	for i := range rest.Rows {
-		rest.Rows[i].Cure = t.cureFor(r, &rest.Rows[i])
+		rest.Rows[i] = t.refine(r, rest.Rows[i])
 	}
 	refusal, named := t.refusalRow(r, rest.Rows)
 	if len(rest.Rows) == 0 && !named {
@@ -61,14 +61,16 @@ func (t trouble) worst(r *request) (v verdict, rest problemList) {
 	return v, rest
 }
 
-// cureFor refines the cure of a problem about refusals, if the last hour shows their reason.
-func (t trouble) cureFor(r *request, p *problemRow) cure {
-	if p.Alert.Cure == alerts.SeeRefusals {
-		if i := slices.IndexFunc(t.lost, func(g refusals.Group) bool { return g.Account == p.Object }); i >= 0 {
-			return r.refusalCure(t.lost[i])
-		}
+// refine gives a problem about refusals their reason and its cure, if the last hour shows one.
+func (t trouble) refine(r *request, p problemRow) problemRow {
+	if p.Alert.Cure != alerts.SeeRefusals {
+		return p
 	}
-	return p.Cure
+	if i := slices.IndexFunc(t.lost, func(g refusals.Group) bool { return g.Account == p.Object }); i >= 0 {
+		g := t.lost[i]
+		p.Cure, p.NextStep = r.refusalCure(g), r.t("refusals.main_reason", r.words.Word("refusal."+g.Reason, g.Reason), p.NextStep)
+	}
+	return p
 }
 
 // refusalRow counts the lost refusals, and names the largest group to whose cure no problem leads.
