@@ -37,7 +37,7 @@ done | sort -u | while read -r path dir; do copy "$dir" "$path"; done
 # Some of Alibaba Cloud's modules name their licence only in the README. The others have its text.
 missing=$(echo "$modules" | sort -u | while read -r module _ dir; do
 	if [ -z "$(find "$target/$module" -maxdepth 1 -type f 2>/dev/null)" ]; then
-		readme=${dir:-vendor/$module}/README.md
+		readme=$dir/README.md
 		grep -qsi 'licen[cs]e' "$readme" && put "$readme" "$module" || echo "$module has no licence text"
 	fi
 done)
