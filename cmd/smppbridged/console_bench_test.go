@@ -36,7 +36,8 @@ const consoleBenchTemplates = 200
 // BenchmarkConsole measures the response time of each console page with an empty query cache.
 // It also measures the CPU usage while the Overview page stays open.
 func BenchmarkConsole(b *testing.B) {
-	n := startConsoleBenchNode(b, *consoleAccounts, generateJournal(b, cmp.Or(*consoleDir, b.TempDir())))
+	records := benchRecords{days: 7, messages: *consoleMessages, accounts: *consoleAccounts}
+	n := startConsoleBenchNode(b, records.accounts, generateJournal(b, cmp.Or(*consoleDir, b.TempDir()), records))
 	counts, err := n.journal.Count(b.Context(), journal.CountQuery{Filter: journal.Filter{Since: time.Now().AddDate(0, 0, -30)}})
 	if err != nil || counts.Total.Accepted < int64(*consoleMessages) {
 		b.Fatalf("messages in the journal = %d, error = %v; want at least %d", counts.Total.Accepted, err, *consoleMessages)
@@ -161,15 +162,19 @@ func consoleBenchPolicy(endpoint string, hash []byte, accounts int) []byte {
 	return []byte(doc.String())
 }
 
+// A benchRecords is the size of a generated journal.
+type benchRecords struct{ days, messages, accounts int }
+
 // generateJournal fills a journal with messages. Their timestamps are evenly spaced and end at
 // the current time. The result lists the journal's files, one for each day.
-func generateJournal(b *testing.B, dir string) (files []string) {
-	const week, batchSize = 7 * 24 * time.Hour, 10_000
-	j, err := journal.Open(journal.Config{Dir: dir})
+func generateJournal(b *testing.B, dir string, size benchRecords) (files []string) {
+	const batchSize = 10_000
+	span := time.Duration(size.days) * 24 * time.Hour
+	j, err := journal.Open(journal.Config{Dir: dir, Retention: span + 48*time.Hour})
 	benchMust(b, err)
 	newest, err := j.Find(b.Context(), journal.Query{Limit: 1})
 	benchMust(b, err)
-	number, at := uint64(0), time.Now().Add(-week)
+	number, at := uint64(0), time.Now().Add(-span)
 	if len(newest.Messages) > 0 {
 		number, at = uint64(newest.Messages[0].Number), newest.Messages[0].AcceptedAt
 	}
@@ -177,8 +182,8 @@ func generateJournal(b *testing.B, dir string) (files []string) {
 	for now := time.Now(); at.Before(now); {
 		batch := store.StepBatch{Lineage: store.Lineage{1}, Previous: store.Lineage{1}, First: number + 1, From: at.UnixMilli()}
 		for i := 0; i < batchSize && at.Before(now); i++ {
-			number, at = number+1, at.Add(week/time.Duration(*consoleMessages))
-			addGeneratedMessage(&batch, random, number, at)
+			number, at = number+1, at.Add(span/time.Duration(size.messages))
+			addGeneratedMessage(&batch, random, size.accounts, number, at)
 		}
 		batch.Last, batch.Until = number, at.UnixMilli()
 		benchMust(b, j.Append(&batch))
@@ -194,8 +199,8 @@ func generateJournal(b *testing.B, dir string) (files []string) {
 // addGeneratedMessage adds the journal entries of one message. The first account sends 20% of
 // all messages, and the rest is spread evenly over all accounts. Four percent of the messages
 // fail.
-func addGeneratedMessage(batch *store.StepBatch, random *rand.Rand, number uint64, at time.Time) {
-	account := random.IntN(*consoleAccounts)
+func addGeneratedMessage(batch *store.StepBatch, random *rand.Rand, accounts int, number uint64, at time.Time) {
+	account := random.IntN(accounts)
 	if number%5 == 0 {
 		account = 0
 	}

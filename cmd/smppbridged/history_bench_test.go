@@ -47,7 +47,7 @@ func generateHistory(b *testing.B, days int) (files []string, lastID string) {
 		batch := store.StepBatch{Lineage: store.Lineage{1}, Previous: store.Lineage{1}, First: number + 1}
 		for range daily {
 			number++
-			addGeneratedMessage(&batch, random, number, day.Start())
+			addGeneratedMessage(&batch, random, *consoleAccounts, number, day.Start())
 		}
 		batch.Last = number
 		benchMust(b, j.Append(&batch))

@@ -32,7 +32,7 @@ func TestLimitsHoldOnAllNodes(t *testing.T) {
 		for _, line := range []string{
 			"GET /v1/binds", "GET /v1/accounts", "GET /v1/problems", "GET /v1/brakes",
 			`POST /v1/messages/refused {"unmasked":true}`, `POST /v1/messages/find {"unmasked":true}`, `POST /v1/messages/count {"by":["account"]}`,
-			"GET /", "GET /accounts", "GET /statistics/export.csv", "GET /messages/export.csv",
+			"POST /v1/messages/refused/count {}", "GET /messages/refused", "GET /", "GET /accounts", "GET /statistics/export.csv", "GET /messages/export.csv",
 		} {
 			want(t, "an unlimited user sees the mark in "+line, strings.Contains(at(unlimited, node).expect(200, line).body, markedAccount), true)
 			s.wantNoMark(line, at(limited, node).expect(200, line).body)

@@ -114,8 +114,8 @@ func (l *Log) enqueue(s refusal.Submit) {
 // Run writes queued refusals to the file until ctx ends. Then it writes the remaining refusals
 // and closes the file.
 func (l *Log) Run(ctx context.Context) error {
-	// The first write reads the stored records for the counts, so it does not wait.
-	for pause := time.Duration(0); ctx.Err() == nil; {
+	_ = l.withFile(l.loadTally) // After an error, the first write tries again, and reports it.
+	for pause := writeEvery; ctx.Err() == nil; {
 		select {
 		case <-ctx.Done():
 		case <-time.After(pause):
@@ -156,6 +156,7 @@ func (l *Log) withFile(use func() error) error {
 	if err := sqlitecopy.Remove(l.file.path); err != nil {
 		return err
 	}
+	refusals.Of(l).Dropped(allAccounts, l.opts.Now())
 	l.requeue(batch{lost: map[string]time.Time{allAccounts: l.opts.Now()}})
 	if err = use(); err != nil {
 		_ = l.file.close()

@@ -16,6 +16,7 @@ import (
 	"smppbridge/bridge/refusal"
 	"smppbridge/bridge/statetest"
 	"smppbridge/cluster/gather"
+	"smppbridge/internal/refusals"
 	"smppbridge/store/journal"
 )
 
@@ -127,6 +128,33 @@ func TestFloodKeepsOtherAccountsInTheQueue(t *testing.T) {
 	}
 }
 
+// wantTally checks the sums of the last days.
+func (r *rig) wantTally(count int64, dropped int) {
+	r.t.Helper()
+	c, err := refusals.Of(r).Count(r.t.Context(), refusals.Query{}, nil)
+	if err != nil || len(c.Groups) != 1 || c.Groups[0].Count != count || len(c.Dropped) != dropped {
+		r.t.Errorf("counts = %+v, error = %v; want one group of %d, and %d drops", c, err, count, dropped)
+	}
+}
+
+func TestTallyHasTheStoredAndTheQueuedRecords(t *testing.T) {
+	r := newRig(t)
+	reply := refusal.Submit{At: r.now, Account: "shop", Phone: phone, Reason: ReasonReply}
+	r.Add(reply)
+	r.add(5, "shop", phone)
+	r.file.capacity = 4
+	r.find(Query{}, 4)
+	r.wantTally(5, 1)
+
+	r.Add(reply)
+	r.file.capacity = maxRecords
+	r.restart()
+	r.add(2, "shop", phone)
+	r.find(Query{}, 6)
+	r.add(1, "shop", phone)
+	r.wantTally(7, 1)
+}
+
 func TestOldRecordsAreDeleted(t *testing.T) {
 	r := newRig(t)
 	r.add(3, "shop", phone)
@@ -148,6 +176,7 @@ func TestDamagedFileIsReplacedAndNamed(t *testing.T) {
 	if p := r.find(Query{Account: "shop"}, 2); len(p.Lost) != 1 {
 		t.Errorf("Page.Lost = %v, want one entry", p.Lost)
 	}
+	r.wantTally(2, 1)
 }
 
 func TestRecordsWaitWhileTheFileCannotBeWritten(t *testing.T) {
@@ -159,6 +188,7 @@ func TestRecordsWaitWhileTheFileCannotBeWritten(t *testing.T) {
 	}
 	r.file.path = r.opts.Path
 	r.find(Query{}, 2)
+	r.wantTally(2, 0)
 }
 
 func TestForgottenPhoneIsHidden(t *testing.T) {

@@ -38,6 +38,7 @@ type barChart struct {
 	Rows    []barRow
 
 	Width, Height, RowWidth int
+	RefusedFrom             int  // where the bars begin whose refusals are still kept
 	Centred                 bool // whether each label of X stands below its bar
 }
 
@@ -90,6 +91,9 @@ func (r *request) newBarChart(t traffic, x scale, bars []journal.Sums) (c barCha
 			}
 			row.Refused = r.refusedInBars(t.Refused, refused[i:i+x.perRow], at(i), at(i+x.perRow))
 			c.Rows = append(c.Rows, row)
+		}
+		if !at(i + 1).After(t.Refused.KeptFrom) {
+			c.RefusedFrom += barWidth
 		}
 		row := &c.Rows[len(c.Rows)-1]
 		addStates(&row.Sums, sums)
@@ -161,7 +165,8 @@ func stackBars(bars []journal.Sums, top int64) (layers []barLayer) {
 
 // hangBars returns the layers below the axis. The lost submits are next to the axis.
 func hangBars(bars []refusals.Sum, bottom int64) []barLayer {
-	edges, unit := make([]float64, len(bars)), refusedHeight/float64(bottom)
+	const gap = 6 // keeps them apart from the failed messages, which are red too
+	edges, unit := slices.Repeat([]float64{gap}, len(bars)), (refusedHeight-gap)/float64(bottom)
 	lost := layerPath(edges, func(bar int) int64 { return bars[bar].Lost }, unit)
 	harmless := layerPath(edges, func(bar int) int64 { return bars[bar].All() - bars[bar].Lost }, unit)
 	return []barLayer{{fillLost, lost}, {fillHarmless, harmless}}

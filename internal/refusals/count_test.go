@@ -1,0 +1,180 @@
+package refusals
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"smppbridge/bridge/refusal"
+	"smppbridge/cluster/gather"
+	"smppbridge/configs"
+)
+
+func TestEachReasonHasAClass(t *testing.T) {
+	want := map[string]Class{}
+	for class, names := range map[Class]string{
+		Retried:  "rate window draining",
+		Intended: "opted_out dead_number repeated_number account_removed account_paused template_paused prefix_paused",
+		Lost: `daily_quota cap budget list_too_large ref_reused number_not_allowed template_withdrawn send_failed bad_number
+			no_template bad_length bad_coding bad_schedule bad_validity wrong_bind overloaded unavailable bad_field`,
+	} {
+		for name := range strings.FieldsSeq(names) {
+			want[name] = class
+		}
+	}
+	for _, reason := range refusal.All() {
+		if got := ClassOf(reason.Name); got != want[reason.Name] {
+			t.Errorf("class of %s = %s, want %q; decide the class of a new reason", reason.Name, got, want[reason.Name])
+		}
+	}
+}
+
+type handler = func(context.Context, string, []byte) ([]byte, error)
+
+// A network carries the requests between the nodes a and b.
+type network struct {
+	self     string
+	handlers map[string]handler
+}
+
+func (n network) Answer(_ string, h handler) { n.handlers[n.self] = h }
+
+func (n network) Ask(ctx context.Context, node, _ string, request []byte) ([]byte, error) {
+	return n.handlers[node](ctx, n.self, request)
+}
+
+var now = time.Date(2026, 1, 10, 0, 12, 40, 0, configs.ChinaTime)
+
+func twoNodes(t *testing.T) (a, b *Tally, handlers map[string]handler) {
+	handlers = map[string]handler{}
+	start := func(id string) *Tally {
+		nodes := gather.Nodes{Transport: network{id, handlers}, Self: id, Members: func() []string { return []string{"a", "b"} }}
+		tally := Of(New(nodes, func() time.Time { return now }))
+		if err := tally.Load(func(func(string, string, time.Time)) error { return nil }); err != nil {
+			t.Fatal(err)
+		}
+		return tally
+	}
+	return start("a"), start("b"), handlers
+}
+
+// summary counts, and returns the result as one line.
+func summary(t *testing.T, tally *Tally, q Query, scope []string) string {
+	t.Helper()
+	c, err := tally.Count(t.Context(), q, scope)
+	if err != nil {
+		t.Fatal(err)
+	}
+	at := func(at time.Time) string { return at.In(configs.ChinaTime).Format("02T15:04") }
+	var parts []string
+	for _, g := range c.Groups {
+		parts = append(parts, fmt.Sprint(g.Account, " ", g.Reason, " ", g.Count, " ", now.Sub(g.First), "-", now.Sub(g.Last)))
+	}
+	for _, bar := range c.Bars {
+		parts = append(parts, fmt.Sprint(at(bar.At), bar.Sum))
+	}
+	for _, d := range c.Dropped {
+		parts = append(parts, "dropped "+d.Account)
+	}
+	for _, u := range c.Unanswered {
+		parts = append(parts, "without "+u.Node)
+	}
+	if !c.KeptFrom.IsZero() {
+		parts = append(parts, "from "+at(c.KeptFrom))
+	}
+	return strings.Join(parts, ", ")
+}
+
+func TestCountAddsUpTheNodes(t *testing.T) {
+	const minute, hour, day = time.Minute, time.Hour, 24 * time.Hour
+	ago := func(d time.Duration) time.Time { return now.Add(-d) }
+	a, b, _ := twoNodes(t)
+	a.Add("lis", "no_template", ago(10*time.Second))
+	a.Add("lis", "no_template", ago(20*minute)) // A clock can go back.
+	b.Add("lis", "no_template", ago(30*minute))
+	b.Add("lis", "no_template", ago(time.Second))
+	b.Add("oa", "rate", ago(2*time.Second))
+	a.Add("oa", "opted_out", ago(3*day))
+	a.Add("oa", "opted_out", ago(8*day))
+	a.Add("oa", "opted_out", now.AddDate(70, 0, 0))
+	b.Dropped("oa", ago(3*day))
+
+	const lis = "lis no_template 4 30m0s-1s"
+	for _, c := range []struct {
+		q     Query
+		scope []string
+		want  string
+	}{
+		{Query{By: "minute", Since: ago(25 * minute)}, nil, "lis no_template 3 20m0s-1s, oa rate 1 2s-2s, 09T23:52{1 0 0}, 10T00:12{2 1 0}"},
+		{Query{By: "minute", Since: ago(30*minute - time.Second), Before: ago(29*minute + 50*time.Second)}, nil, "lis no_template 1 30m0s-30m0s, 09T23:42{1 0 0}"},
+		{Query{By: "minute", Since: ago(3 * hour), Before: ago(hour)}, nil, "from 09T22:13"},
+		{Query{Since: ago(day), Account: "lis"}, nil, lis + ", 09T23:00{2 0 0}, 10T00:00{2 0 0}"},
+		{Query{By: "day", Since: ago(9 * day)}, nil,
+			lis + ", oa opted_out 1 72h0m0s-72h0m0s, oa rate 1 2s-2s, 07T00:00{0 0 1}, 09T00:00{2 0 0}, 10T00:00{2 1 0}, dropped oa, from 03T01:00"},
+		{Query{By: "day", Since: ago(30 * day), Before: ago(20 * day)}, nil, "from 03T01:00"},
+		{Query{By: "day"}, []string{"lis"}, lis + ", 09T00:00{2 0 0}, 10T00:00{2 0 0}"},
+		{Query{Account: "oa"}, []string{"lis"}, ""},
+		{Query{}, []string{}, ""},
+	} {
+		if got := summary(t, a, c.q, c.scope); got != c.want {
+			t.Errorf("%+v for %q:\n got %s\nwant %s", c.q, c.scope, got, c.want)
+		}
+	}
+	if b.Dropped("", now); summary(t, a, Query{}, []string{"new"}) != "dropped " {
+		t.Error("a limited user is not told that the records of all accounts were dropped")
+	}
+	if _, err := a.Count(t.Context(), Query{By: "week"}, nil); err == nil {
+		t.Error("the count accepts an unknown length of bars")
+	}
+}
+
+func TestCountNamesTheNodesThatItLacks(t *testing.T) {
+	for name, fault := range map[string]func(a, b *Tally, handlers map[string]handler){
+		"older": func(_, _ *Tally, handlers map[string]handler) {
+			handlers["b"] = func(context.Context, string, []byte) ([]byte, error) { return nil, errors.New("no handler") }
+		},
+		"frozen": func(_, _ *Tally, handlers map[string]handler) {
+			handlers["b"] = func(ctx context.Context, _ string, _ []byte) ([]byte, error) { <-ctx.Done(); return nil, ctx.Err() }
+		},
+		"silent":   func(a, _ *Tally, _ map[string]handler) { a.Silent = func(node string) bool { return node == "b" } },
+		"starting": func(_, b *Tally, _ map[string]handler) { b.loaded = false },
+	} {
+		a, b, handlers := twoNodes(t)
+		a.Add("lis", "rate", now)
+		b.Add("lis", "rate", now)
+		fault(a, b, handlers)
+		if got, want := summary(t, a, Query{}, nil), "lis rate 1 0s-0s, 10T00:00{0 1 0}, without b"; got != want {
+			t.Errorf("with a node that is %s: got %s, want %s", name, got, want)
+		}
+	}
+}
+
+func TestFailedLoadAddsNothing(t *testing.T) {
+	a, _, _ := twoNodes(t)
+	a.loaded = false
+	a.Add("lis", "rate", now)
+	for _, err := range []error{errors.New("disk error"), nil, nil} {
+		_ = a.Load(func(add func(string, string, time.Time)) error {
+			add("lis", "rate", now.Add(-time.Second))
+			return err
+		})
+	}
+	if got, want := summary(t, a, Query{}, nil), "lis rate 2 1s-0s, 10T00:00{0 2 0}"; got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}
+
+func TestMemoryDoesNotGrowWithTime(t *testing.T) {
+	a, _, _ := twoNodes(t)
+	at := now
+	a.now = func() time.Time { return at }
+	for ; at.Before(now.Add(2 * Retention)); at = at.Add(30 * time.Second) {
+		a.Add("lis", "rate", at)
+	}
+	if cells := a.histories[0].cells; len(cells[minutes]) != 121 || len(cells[hours]) != 169 {
+		t.Errorf("cells = %d minutes and %d hours, want 121 and 169", len(cells[minutes]), len(cells[hours]))
+	}
+}
