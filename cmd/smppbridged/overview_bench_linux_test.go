@@ -65,13 +65,18 @@ func BenchmarkOverview(b *testing.B) {
 			benchMust(b, os.Remove(filepath.Join(records, "progress.json"))) // It names another cluster.
 			generateRefusals(b, records, c.refusals, c.records.accounts)
 			var sites [2]*benchDaemon
+			var frozen []*benchDaemon
 			for i, program := range programs {
 				sites[i] = startBenchDaemon(b, program, "n1", records, c.records.accounts)
 				sites[i].await(b, "GET", "/v1/accounts", "", "shop0")
 				sites[i].await(b, "POST", "/v1/messages/refused", `{"limit":1}`, "refused") // opens the file
 				if c.frozen {
-					sites[i].addFrozenNode(b, program)
+					sites[i].addMember(b, program, "n2")
+					frozen = append(frozen, sites[i].addMember(b, program, "n3"))
 				}
+			}
+			for _, member := range frozen {
+				benchMust(b, member.Signal(syscall.SIGSTOP))
 			}
 			for _, page := range [][2]string{{"hour", "/"}, {"all_days", "/?from=" + time.Now().AddDate(0, 0, 1-c.records.days).Format(time.DateOnly)}} {
 				b.Run(page[0]+"/warm", func(b *testing.B) { compareOverviews(b, sites, page[1], false) })
@@ -166,21 +171,23 @@ func startBenchDaemon(b *testing.B, program, id, records string, accounts int) *
 		benchMust(b, os.CopyFS(filepath.Join(dir, "data", journalName), os.DirFS(records)))
 	}
 	cmd := exec.Command(program, "run", "--config", filepath.Join(dir, "node.yaml"))
-	cmd.Stderr = os.Stderr
+	var log daemontest.Log
+	cmd.Stderr = &log
 	benchMust(b, cmd.Start())
 	d.Process = cmd.Process
-	b.Cleanup(func() { _, _ = d.Kill(), cmd.Wait() })
+	b.Cleanup(func() {
+		if _, _ = d.Kill(), cmd.Wait(); b.Failed() {
+			b.Log(log.Tail())
+		}
+	})
 	return d
 }
 
-func (d *benchDaemon) addFrozenNode(b *testing.B, program string) {
-	var member *benchDaemon
-	for _, id := range []string{"n2", "n3"} {
-		member = startBenchDaemon(b, program, id, "", 1)
-		d.await(b, "POST", "/v1/cluster/join", fmt.Sprintf(`{"node":%q,"addr":%q}`, id, member.cluster), "")
-		member.await(b, "GET", "/readyz", "", "")
-	}
-	benchMust(b, member.Signal(syscall.SIGSTOP))
+func (d *benchDaemon) addMember(b *testing.B, program, id string) *benchDaemon {
+	member := startBenchDaemon(b, program, id, "", 1)
+	d.await(b, "POST", "/v1/cluster/join", fmt.Sprintf(`{"node":%q,"addr":%q}`, id, member.cluster), "")
+	member.await(b, "GET", "/readyz", "", "")
+	return member
 }
 
 // await repeats a request until it succeeds with an answer that contains the text.
