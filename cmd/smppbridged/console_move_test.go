@@ -77,7 +77,9 @@ func TestDownloadsOfMovingASystem(t *testing.T) {
 	c.browse(200, textsPath).submit(303, "Make variable", "draft", draftKeyOf(c, "住院号"), "words", "李建国")
 
 	page, download := c.browse(200, textsPath), c.browse(200, textsPath+"/drafts.yaml")
-	page.shows("template review drafts.yaml", "template file drafts.yaml "+drafts.FilingFlags, "template adopt drafts.yaml --account otp")
+	words := page
+	words.html = regexp.MustCompile(`<[^>]*>`).ReplaceAllString(page.html, "")
+	words.shows("template review drafts.yaml", "template file drafts.yaml "+drafts.FilingFlags, "template adopt drafts.yaml --account otp")
 	download.shows("由${text", "!李建国", "!7001", "!471110", "!samples:", "!values:", "!已宕机")
 	path := filepath.Join(t.TempDir(), "drafts.yaml")
 	if err := os.WriteFile(path, []byte(download.html), 0o600); err != nil {

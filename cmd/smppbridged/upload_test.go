@@ -63,7 +63,7 @@ func TestConsoleTakesTheOldSystemsTexts(t *testing.T) {
 	c := userAt(t, s.httpAddr.String())
 	file := "三月\n手机,内容,<u>备注\n" + strings.Repeat(phone+","+codeText+",private\n", 2000)
 	c.upload(303, file).leadsTo(textsPath)
-	c.browse(200, textsPath).shows("has 2,000 texts", "No. 2 <b>内容", "skipped titles", `id="answer"`, "delete these texts on", "!<u>", "!estimate")
+	c.browse(200, textsPath).shows("has 2,000 texts", "column 2 <b>内容", "skipped titles", `id="answer"`, "delete these texts on", "!<u>", "!estimate")
 	want(t, "the upload has another column", strings.Contains(fmt.Sprint(s.uploaded()), "private"), false)
 
 	chinese := c.with("Accept-Language", "zh")

@@ -54,7 +54,7 @@ move.answer.not_ready: ["Not ready to switch: {1} would be sent", "还不能切�
 move.detail.not_ready: ["If you switched today, {1} of these {2} texts would not be sent.", "如果今天切换，这 {2} 条中有 {1} 条发不出。"]
 move.answer.some_left: ["{2} would be sent, but {1} texts would not", "{2} 能发出，仍有 {1} 条发不出"]
 move.answer.some_left.one: ["{2} would be sent, but 1 text would not", "{2} 能发出，仍有 1 条发不出"]
-move.detail.some_left: ["Texts checked: {2}. No draft is left to file.", "共检查 {2} 条，已没有待申请的草稿。"]
+move.detail.some_left: ["Texts checked: {2}. No draft can help those that are left.", "共检查 {2} 条，剩下的无法生成可用的草稿。"]
 move.answer.unsure: ["Alibaba Cloud may refuse {1} of these texts", "有 {1} 条短信可能被阿里云拒绝"]
 move.detail.unsure: ["Texts checked: {2}. The bridge would accept all.", "共检查 {2} 条，网关都会受理。"]
 move.answer.changed: ["All would be sent, but {1} would arrive changed", "都能发出，但有 {1} 条内容会改变"]
@@ -163,7 +163,8 @@ move.form.open: ["Open Alibaba Cloud's console", "打开阿里云控制台"]
 move.form.choose: ["Choose this", "照此选择"]
 
 move.download: ["Download all drafts…", "下载全部草稿…"]
-move.download.what: ["The file has the drafts as this page shows them ({1}), without sample texts. Fixed text can still have a customer's name.", "文件含有本页显示的 {1} 个草稿，不含短信样例。固定文字中仍可能有客户姓名。"]
+move.download.what: ["The file has the {1} drafts as this page shows them, without sample texts. Fixed text can still have a customer's name.", "文件含有本页显示的 {1} 个草稿，不含短信样例。固定文字中仍可能有客户姓名。"]
+move.download.what.one: ["The file has the draft as this page shows it, without sample texts. Fixed text can still have a customer's name.", "文件含有本页显示的草稿，不含短信样例。固定文字中仍可能有客户姓名。"]
 move.download.button: ["Download drafts.yaml", "下载 drafts.yaml"]
 move.download.filing: ["Review and file them in the folder with that file:", "在文件所在的目录运行以下命令，确认并批量申请："]
 move.download.key: ["AccessKey.csv has a key that may file templates. The nodes do not need that key, so do not give it to them. YOUR-SITE is your company's website, for the auditor.", "AccessKey.csv 是有权申请模板的 AccessKey。节点不需要该权限，请不要把它交给节点。YOUR-SITE 请换成公司网站，供审核使用。"]
@@ -174,3 +175,4 @@ move.no_download: ["There is nothing to download. The texts or the templates hav
 
 move.switch: ["Step 5: switch the application", "第 5 步：切换业务系统"]
 move.switch_how: ["When its templates are ready, give the application this address and the account's password. Afterwards, delete the upload.", "模板备齐之后，把业务系统改为以下地址，并填写该账号的密码。切换之后，请删除上传的短信。"]
+move.port: ["Port", "端口"]

@@ -176,6 +176,6 @@ texts.finding: ["The draft {1}.", "{1}。"]
 texts.promotion: ["A promotion needs proof that the recipients have agreed.", "推广短信须提供用户同意接收的证明。"]
 texts.check_names: ["A value that never changed in these texts is fixed text. Check the draft for a customer's name before you file it.", "这些短信中从未变化的取值会成为固定文字。提交前请检查草稿是否含有客户姓名。"]
 
-texts.listed: ["States of {1}", "审核状态更新于 {1}"]
+texts.listed: ["Audit states as of {1}", "审核状态更新于 {1}"]
 texts.no_catalog: ["The node has no list of Alibaba Cloud's templates, so it is not known which templates and signatures are approved. Its key needs the permissions QuerySmsTemplateList and QuerySmsSignList.", "节点尚未取得阿里云的模板列表，因此模板和签名是否已通过审核均属未知。AccessKey 需要 QuerySmsTemplateList 和 QuerySmsSignList 权限。"]
 texts.check: ["Check now", "刷新状态"]

@@ -12,7 +12,7 @@ upload.options: ["Paste texts, or choose a column or sheet", "粘贴短信，或
 upload.paste_hint: ["The lines count as a table if they have tabs or a header such as \"text\", or if you name a column.", "如果各行以制表符分列、带有“短信内容”等表头，或填写了短信所在列，则按表格读取。"]
 upload.column: ["Column of the texts", "短信所在列"]
 upload.column_hint: ["Its name or number", "填写列名或列号"]
-upload.column_number: ["No. {1}", "第 {1} 列"]
+upload.column_number: ["column {1}", "第 {1} 列"]
 upload.sheet: ["Sheet", "工作表"]
 upload.detected: ["detected", "自动识别"]
 upload.kept_where: ["Each node keeps up to {1} whole texts for {2} days, but no other column. Only an admin can read them, and that is audited.", "各节点最多保留 {1} 条短信全文，保留 {2} 天，不保留其他列。仅管理员可以读取，读取会记入操作记录。"]

@@ -23,17 +23,20 @@ const draftsHeader = `# Proposed templates, without sample texts. Fixed text can
 
 // A draftsDownload has the drafts of the table, and the commands that stand beside its button.
 type draftsDownload struct {
-	Drafts      []*drafts.Draft
-	Filing      []string // commands that review and file the drafts
-	Adopting    []string // commands that add a template whose wording was changed in the review
+	Drafts []*drafts.Draft
+	// Each command is a list of words, because a line must not break inside a flag.
+	Filing      [][]string // review and file the drafts
+	Adopting    [][]string // add a template whose wording was changed in the review
 	HasRejected bool
 }
 
 func newDraftsDownload(account string, rows []groupView) draftsDownload {
-	const command = "smppctl template "
+	command := func(name string, flags ...string) []string {
+		return append([]string{"smppctl", "template", name, draftsFile}, flags...)
+	}
 	v := draftsDownload{
-		Filing:   []string{command + "review " + draftsFile, command + "file " + draftsFile + " " + drafts.FilingFlags},
-		Adopting: []string{command + "follow " + draftsFile, command + "adopt " + draftsFile + " --account " + shellWord(account)},
+		Filing:   [][]string{command("review"), command("file", strings.Fields(drafts.FilingFlags)...)},
+		Adopting: [][]string{command("follow"), command("adopt", "--account", shellWord(account))},
 	}
 	for _, row := range rows {
 		if row.Form == nil || row.Form.Futile != "" {
