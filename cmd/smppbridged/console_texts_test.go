@@ -18,6 +18,7 @@ func TestConsoleAddsATemplateForRefusedTexts(t *testing.T) {
 	c.browse(404, "/accounts/nobody/texts")
 	c.browse(200, "/accounts/otp").shows(page)
 	c.browse(200, page).submit(200, "Collect texts").shows("168h", "now collect")
+	c.browse(200, page).submit(303, "Check now")
 	esme := s.bind("otp", smpp.Transmitter)
 	for range 4 { // A problem needs some traffic.
 		esme.submit(phone, "您的验证码是一二三四，5分钟内有效，请勿泄露。")

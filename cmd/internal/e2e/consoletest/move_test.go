@@ -91,9 +91,10 @@ func (b *browser) seeNext(next string) {
 	b.see("[data-next="+next+"] .go", "")
 	b.savePictures()
 	defer b.resize(b.width)
-	for width, height := range map[int64]int{phoneWidth: 844, desktopWidth: 768} {
+	for _, width := range []int64{phoneWidth, desktopWidth} {
 		b.resize(width)
-		if bottom := eval[int](b, `Math.ceil(document.querySelector('.next .go').getBoundingClientRect().bottom + scrollY)`); bottom > height {
+		height := screenHeights[width]
+		if bottom := eval[int64](b, `Math.ceil(document.querySelector('.next .go').getBoundingClientRect().bottom + scrollY)`); bottom > height {
 			b.t.Errorf("at a width of %d px, the button for %q ends at %d px, want at most %d", width, next, bottom, height)
 		}
 	}

@@ -118,5 +118,10 @@ func TestTheWorstOf200AccountsComeFirst(t *testing.T) {
 		b.fill("main [name=name]", "ward189")
 		b.follow("main form button", "")
 		b.see("#accounts tr:only-child:has(.badge.ok)", "ward189")
+
+		b.follow("nav a", b.say("Move", "迁移"))
+		b.inspect()
+		b.follow("#move-choice a", "ward189")
+		b.seeNext("upload")
 	})
 }
