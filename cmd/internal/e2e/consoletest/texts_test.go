@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net/http"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -21,12 +22,12 @@ var hospitalWordings = []string{
 	"${name}您好，您已成功预约${day}${dept}门诊，请提前取号。",
 	"您正在为就诊卡${card}办理挂失，验证码${code}，5分钟内有效。",
 	"${name}，您的检验报告（编号${orderno}）已出，请到自助机打印。",
-	"<b>冷库</b>${count}号探头读数${temperature}度，超出设定范围，请值班员查看。",
+	"冷库${count}号探头读数${temperature}度，超出设定范围，请值班员查看。",
 }
 
 func TestRefusedTextsAreFiledByHand(t *testing.T) {
 	onAPhone(t, func(t *testing.T, b *browser) {
-		h := newHospital(startNode(t, t.TempDir()))
+		h := newHospital(startNode(t, t.TempDir()), "<b>氧气站</b>${count}号汇流排压力偏低，请巡查。")
 		b.open(h.console() + "/accounts/otp/texts?from=sample")
 		b.seeNext("collect")
 		b.follow("#next button", "")
@@ -44,7 +45,7 @@ func TestRefusedTextsAreFiledByHand(t *testing.T) {
 			h.send(customerPhone, text)
 		}
 		b.follow("[data-next=collecting] a", "")
-		b.see("[data-standing=to_file]", "<b>冷库</b>")
+		b.see("[data-standing=to_file]", "<b>氧气站</b>")
 
 		codes := h.fileDrafts(b)
 		h.audit(codes[0], "AUDIT_STATE_NOT_PASS")
@@ -72,8 +73,8 @@ type hospital struct {
 	receipts []string
 }
 
-func newHospital(n *node) *hospital {
-	texts, err := textgen.New(hospitalWordings, 1)
+func newHospital(n *node, moreWordings ...string) *hospital {
+	texts, err := textgen.New(slices.Concat(hospitalWordings, moreWordings), 1)
 	must(n.t, err)
 	return &hospital{node: n, texts: texts}
 }

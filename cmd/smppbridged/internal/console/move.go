@@ -30,7 +30,7 @@ func movePage(r *request) error {
 	if len(accounts) == 1 && !r.Form.Has("name") {
 		return r.redirect(textsURL(accounts[0].SystemID))
 	}
-	v := moveView{Search: strings.TrimSpace(r.FormValue("name")), Long: len(accounts) > shortList, Add: r.linkTo("/accounts/new/form", "add.label")}
+	v := moveView{Search: strings.TrimSpace(r.FormValue("name")), Long: len(accounts) > shortList, Add: r.linkTo("/accounts/new/form", "add.title")}
 	for _, a := range accounts {
 		if strings.Contains(strings.ToLower(a.SystemID), strings.ToLower(v.Search)) {
 			v.Accounts = append(v.Accounts, a.SystemID)
