@@ -31,6 +31,7 @@ find configs -name testdata -prune -o -type f ! -name '*.go' ! -name '*.md' -pri
 	put 0644 "$file" "$share/smppbridge/$file"
 done
 "$native/smppbridged" manual "$share/smppbridge"
+chmod -R go+rX "$share/smppbridge" # The daemon makes all its files private.
 
 mkdir -p "$share/bash-completion/completions" "$share/zsh/site-functions"
 for program in smppbridged smppctl; do

@@ -34,6 +34,9 @@ linked '{{.Module.Path}} {{.ImportPath}} {{.Dir}}' | while read -r module path d
 	done
 done | sort -u | while read -r path dir; do copy "$dir" "$path"; done
 
+# A distribution's Go may keep its licence outside GOROOT. Go's own modules have the same text.
+[ -d "$target/go" ] || copy "$target/golang.org/x/sys" go
+
 # Some of Alibaba Cloud's modules name their licence only in the README. The others have its text.
 missing=$(echo "$modules" | sort -u | while read -r module _ dir; do
 	if [ -z "$(find "$target/$module" -maxdepth 1 -type f 2>/dev/null)" ]; then

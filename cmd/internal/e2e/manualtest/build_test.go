@@ -39,6 +39,19 @@ func goThatSays(t *testing.T, version string) string {
 	return "sh " + name
 }
 
+// goWithoutLicence returns a Go like that of a distribution, which keeps the licence outside GOROOT.
+func goWithoutLicence(t *testing.T) string {
+	t.Helper()
+	dir := t.TempDir()
+	script := "#!/bin/sh\n[ \"$2\" = GOROOT ] || exec go \"$@\"\necho '" + dir + "'\n"
+	// A child writes the file. If this process did, a parallel fork could keep it busy.
+	name := filepath.Join(dir, "go")
+	if out, err := inRoot("sh", "-c", `printf %s "$1" >"$2" && chmod +x "$2"`, "sh", script, name); err != nil {
+		t.Fatalf("%v\n%s", err, out)
+	}
+	return name
+}
+
 func TestOldGoIsToldItsCure(t *testing.T) {
 	const cure = "export GOTOOLCHAIN=go1.26.8\n"
 	for _, c := range []struct {
@@ -79,7 +92,7 @@ func TestInstallNeedsNoGoAndHasTheLicences(t *testing.T) {
 	if out, err := inRoot("cp", daemontest.Program(t, "smppbridged"), daemontest.Program(t, "smppctl"), bin); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
-	if out, err := inRoot("make", "build", "BIN="+bin, "PROGRAMS=smppbridged smppctl"); err != nil {
+	if out, err := inRoot("make", "build", "BIN="+bin, "GO="+goWithoutLicence(t), "PROGRAMS=smppbridged smppctl"); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
 	if out, err := inRoot("make", "install", "BIN="+bin, "GO=/no/go", "SUDO_USER=", "DESTDIR="+target, "PREFIX=/opt/sms"); err != nil {
@@ -94,6 +107,12 @@ func TestInstallNeedsNoGoAndHasTheLicences(t *testing.T) {
 	}
 	if unit := installed("lib/systemd/system/smppbridged.service"); !strings.Contains(unit, "\nExecStart=/opt/sms/bin/smppbridged ") {
 		t.Errorf("the unit does not start the installed program:\n%s", unit)
+	}
+	if !strings.Contains(installed("share/smppbridge/licenses/go/LICENSE"), "The Go Authors") {
+		t.Error("Go's own licence is not installed")
+	}
+	if out, err := inRoot("find", filepath.Join(target, "opt"), "!", "-perm", "-004", "-print", "-prune"); err != nil || out != "" {
+		t.Errorf("other users cannot read these installed files (error %v):\n%s", err, out)
 	}
 
 	// The page for a security review must say where the source of each MPL module is.
