@@ -124,12 +124,9 @@ func TestPhoneChecksTheClusterSeesWhyARouteIsDownAndPauses(t *testing.T) {
 	send()
 	problems("余额不足")
 	b.open(n.console())
-	b.see("#problems .red", "请到服务商控制台充值")
+	b.see(".verdict.bad", "请到服务商控制台充值")
 	b.inspect()
-	b.follow("#problems .red a", "余额不足")
-	b.see("#problems .red b", "余额不足")
-	b.fits()
-	b.follow("#problems a", "处理手册")
+	b.follow(verdictButton, "查看处理方法")
 	b.see("#route-stopped:target", "")
 
 	b.open(n.console() + "/nodes")
@@ -144,10 +141,10 @@ func TestPhoneChecksTheClusterSeesWhyARouteIsDownAndPauses(t *testing.T) {
 	b.openPanel("暂停…")
 	b.fits()
 	b.follow(confirmButton, "暂停")
-	b.see("h1", "暂停")
+	b.see("#verdict h2", "暂停")
 	b.follow("nav a", "概览")
 	b.see("#problems .over", "恢复")
-	if b.find("#problems .red", "余额不足") == nil {
+	if b.find(".verdict.bad, #problems .red", "余额不足") == nil {
 		t.Error("the problem is still red after its recovery")
 	}
 	b.fits()

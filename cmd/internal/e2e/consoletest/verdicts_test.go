@@ -60,9 +60,7 @@ func TestVerdictsFromAnEmptyNodeToThreeProblems(t *testing.T) {
 		b.inspect()
 
 		// A client repeats one bad number between good ones, which raises no alert.
-		for i := range 67 {
-			n.submitTo("test", 4, func(k int) string { return []string{"123", "123", "123", mobile(200 + i)}[k] }, "hello")
-		}
+		n.submitTo("test", 4*67, func(i int) string { return []string{"123", "123", "123", mobile(200 + i)}[i%4] }, "hello")
 		b.reloadUntil(n.console(), ".verdict.bad h1", b.say("201 submits were refused", "有 201 次提交被拒"))
 		b.inspect()
 		b.follow("#accounts a", "test")
@@ -107,7 +105,7 @@ func TestTheWorstOf200AccountsComeFirst(t *testing.T) {
 			lines += fmt.Sprintf("  - {system_id: ward%03d, %s, sign_name: 阿里云测试, templates: [%s]}\n", i, hash, codeTemplate)
 		}
 		n.addToPolicy(lines)
-		n.submitTo("ward190", 2, func(int) string { return "123" }, "hello")
+		n.submitTo("ward190", 2, mobile, "no template")
 		n.ctl("pause", "account", "ward150")
 		b.reloadUntil(n.console(), "#accounts tr:nth-child(2) .badge:is(.bad, .warn)", "")
 		b.inspect()

@@ -121,7 +121,7 @@ func (v *accountView) templatesCheck(r *request, others problemList) verdictChec
 	case count == 0:
 		return verdictCheck{State: stateWaits, Word: r.t("check.no_templates"), URL: "#client"}
 	default:
-		return verdictCheck{State: stateFine, Word: r.t("client.templates", count), URL: "#client"}
+		return verdictCheck{State: stateFine, Word: r.t("check.own_templates", count), URL: "#client"}
 	}
 }
 

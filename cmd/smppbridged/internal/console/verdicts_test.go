@@ -283,7 +283,7 @@ func TestChecksAndStates(t *testing.T) {
 		site                   site
 		overview, account, row string
 	}{
-		{site{}, "ok Routes 1, which works; ok Nodes 1, which is running", "dim Connection no session; ok Templates 1 template; ok Limits no quota; ok Receipts", "ok fine"},
+		{site{}, "ok Routes working; ok Nodes running", "dim Connection no session; ok Templates 1 assigned; ok Limits no quota; ok Receipts", "ok fine"},
 		{site{account: `,"bound":2`}, "ok Accounts", "ok Connection 2 sessions", "ok fine"},
 		{site{account: `,"http":true`}, "", "ok Connection HTTP", "ok fine"},
 		{site{account: `,"limits":[{"name":"rate","limit":5,"used":5},{"name":"daily_quota","limit":100,"used":41}]`}, "", "ok Limits 41% used", "ok fine"},
@@ -298,7 +298,7 @@ func TestChecksAndStates(t *testing.T) {
 		{site{refused: refusalsOf("bad_number"), problems: problemsNamed("ReceiptsWait")}, "bad Accounts", "warn Receipts", "bad submits refused"},
 		{site{refused: refusalsOf("bad_number"), problems: problemsNamed("LoginsFail")}, "bad Accounts", "bad Connection", "bad logins refused"},
 		{site{problems: problemsNamed("MessagesFail")}, "bad Accounts", "ok Templates", "bad Serious"},
-		{site{problems: problemsNamed("TemplateBlocked")}, "ok Accounts 1, which is fine; bad Templates 1 problem", "bad Templates 1 problem", "ok fine"},
+		{site{problems: problemsNamed("TemplateBlocked")}, "ok Accounts fine; bad Templates 1 problem", "bad Templates 1 problem", "ok fine"},
 		{site{problems: problemsNamed("DiskSlow")}, "warn Nodes 1 problem", "", "ok fine"},
 		{site{answers: answer("/v1/routes", `{"routes":[{"route":"r","circuit":"open"}]}`)}, "warn Routes 0 of 1", "", "ok fine"},
 		{site{answers: answer("/v1/routes", "?")}, "dim Routes", "", "ok fine"},
