@@ -218,6 +218,7 @@ func TestVerdicts(t *testing.T) {
 		{"a removed account", "/ /accounts", site{refused: removed}, []string{"/accounts/gone/refused", "!/texts", `!/accounts/gone"`}},
 		{"a problem about refusals", "/ /accounts/a", site{problems: problemsNamed("AccountRefused"), refused: refusalsOf("no_template")}, []string{"Main reason: No template", "/accounts/a/texts"}},
 		{"its refusals are older", "/ /accounts/a", site{problems: problemsNamed("AccountRefused")}, []string{"/accounts/a/refused"}},
+		{"many kept texts", "/ /accounts/a", site{problems: problemsNamed("AccountRefused", "TextsKept")}, []string{"verdict bad", "/accounts/a/kept"}},
 		{"kept texts", "/ /accounts/a", site{problems: problemsNamed("TextsKept")}, []string{"verdict warn", "/accounts/a/kept"}},
 
 		{"a silent node's refusals", "/ /accounts/a", site{answers: silent}, []string{"verdict dim", "may have been refused", "!No submit"}},
