@@ -52,7 +52,7 @@ var (
 		Limited: Filtered, Summary: "Count messages in the journal"})
 	FindRefused = define[refused.Query, refused.Page](Spec{Pattern: "POST /v1/messages/refused", ID: "findRefused", Role: View, Audit: Searches, Timeout: NoTimeout,
 		Limited: Filtered, Summary: `Search the refused submits. "unmasked" requires the role operate.`})
-	CountRefused = define[refusals.Query, refusals.Counts](Spec{Pattern: "POST /v1/messages/refused/count", ID: "countRefused", Role: View, Audit: Searches,
+	CountRefused = define[refusals.Query, refusals.Counts](Spec{Pattern: "POST /v1/messages/refused/count", ID: "countRefused", Role: View, Audit: Searches, Compact: true,
 		Limited: Filtered, Summary: `Count the refused submits of all nodes. With "kept_from", "dropped" or "unanswered", the numbers are lower bounds.`})
 	ResendMessages = define[AgainRequest, Again](Spec{Pattern: "POST /v1/messages/resend", ID: "resendMessages", Role: Operate, Audit: UnlessDryRun, Timeout: NoTimeout,
 		Limited: Filtered, Summary: "Send messages again. At least one filter is required."})
