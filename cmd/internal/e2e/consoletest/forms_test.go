@@ -107,7 +107,7 @@ func TestOperatorAddsAnAccountAndChangesItsPassword(t *testing.T) {
 		b.checkForm()
 		b.retype("[aria-invalid]", "127.0.0.1")
 		n.changes(0, []string{"system_id: crm", "password_hash", `bind: {from: ["127.0.0.1"]}`, "sign_name: 阿里云测试", "ton_1: national"}, func() { b.follow("main button", add) })
-		b.see(".facts", n.Addr("SMPP"))
+		b.see(".copies", n.Addr("SMPP"))
 		b.checkForm()
 
 		n.ctl("pause", "account", "crm") // The client stays bound, because its receipt does not come.

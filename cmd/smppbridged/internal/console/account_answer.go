@@ -99,7 +99,7 @@ type groupView struct {
 	*missing.Group
 	Account, ID string
 	Standing    standing
-	Wording     []wordingPiece
+	Wording     string
 	IsOpen      bool
 	Difference  string
 	Changed     int             // number of texts that an added template changes
@@ -109,9 +109,6 @@ type groupView struct {
 	Form, OtherForm *draftForm
 	Editor          *editorForm // nil unless the draft can be edited
 }
-
-// A wordingPiece is fixed text, and the variable that follows it.
-type wordingPiece struct{ Fixed, Variable string }
 
 type offerForm struct {
 	*missing.Offer
@@ -163,7 +160,7 @@ func newAnswerView(r *request, account *configs.Account, report missing.Report) 
 	}
 	for _, added := range report.Added {
 		row := groupView{Group: &missing.Group{Template: added.Template, Texts: added.Texts}, Account: account.SystemID,
-			Standing: isSent, Wording: piecesOf(added.Template.Approved), Change: added.Change}
+			Standing: isSent, Wording: added.Template.Approved, Change: added.Change}
 		if row.Changed = report.Reworded[added.Template.Code]; row.Changed > 0 {
 			row.Standing = addedChanged
 		}
@@ -249,7 +246,7 @@ func newGroupView(r *request, account string, g *missing.Group) groupView {
 	if v.OtherForm != nil {
 		v.OtherForm.IsOther = true
 	}
-	v.Standing, v.Wording = standingOf(g), piecesOf(v.wording())
+	v.Standing, v.Wording = standingOf(g), v.wording()
 	return v
 }
 
@@ -282,14 +279,6 @@ func (v *groupView) wording() string {
 		return v.Template.Approved
 	}
 	return v.Example
-}
-
-func piecesOf(text string) (pieces []wordingPiece) {
-	variables := append(drafts.Placeholder.FindAllString(text, -1), "")
-	for i, fixed := range drafts.Placeholder.Split(text, -1) {
-		pieces = append(pieces, wordingPiece{fixed, variables[i]})
-	}
-	return pieces
 }
 
 func newDraftForm(r *request, d *drafts.Draft, sign missing.Signature) *draftForm {

@@ -30,6 +30,7 @@
 //	cache.go    query results that all viewers share
 //	render.go   templates and layout
 //	period.go   the period that a page counts
+//	verdict.go  states, their shapes, and the answer of a page
 //	panel.go    the confirmation panel of a change
 //	edit.go     the paths, errors and results of the forms for daily changes
 //	assets.go   style sheet, script and icon

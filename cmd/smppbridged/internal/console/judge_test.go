@@ -7,6 +7,8 @@ import (
 
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/alerts"
+	"smppbridge/configs"
+	"smppbridge/store/journal"
 )
 
 // otherPages are the pages whose verdicts come from request.judge.
@@ -71,6 +73,14 @@ func TestVerdictsOfTheOtherPages(t *testing.T) {
 		"a new pause":           {answering("/v1/brakes", `{"brakes":[{"kind":"template","name":"T"}]}`), "/templates/T", []string{`"verdict warn"`, "paused"}},
 	} {
 		wantTexts(t, name, tt.site.verdictOf(t, tt.path), tt.want...)
+	}
+}
+
+func TestADryRunIsNotGreen(t *testing.T) {
+	for route, want := range map[string]state{"mainland": stateFine, configs.RouteDryRun: stateWaits} {
+		if got := recordState(journal.Record{State: journal.StateDelivered, Route: route}); got != want {
+			t.Errorf("state of a message delivered by %s = %s, want %s", route, got, want)
+		}
 	}
 }
 

@@ -57,7 +57,7 @@ func messagePage(r *request) error {
 	v.Notes = append(v.Notes, lagNotes(r, live.Behind)...)
 	v.Spans, v.Timeline = timeSpans(r, v.Record), messageTimeline(r, v.Record)
 	summary := r.words.Summarize(v.Record, live, r.now)
-	v.Verdict = verdict{State: messageState(v.State), Sentence: summary.Heading, Lines: summary.Details, IsTitle: true}
+	v.Verdict = verdict{State: recordState(v.Record), Sentence: summary.Heading, Lines: summary.Details, IsTitle: true}
 	if summary.NextStep != "" {
 		v.Verdict.Lines = append(v.Verdict.Lines, summary.NextStep)
 	}

@@ -73,6 +73,14 @@ func messageState(name string) state {
 	return stateWaits
 }
 
+// recordState is like messageState. A dry run counts as delivered, but has reached no phone.
+func recordState(m journal.Record) state {
+	if wording.IsDryRun(m) {
+		return stateWaits
+	}
+	return messageState(m.State)
+}
+
 // addRefused adds the refused submits that match q to the list. If some results may be missing,
 // a warning is added to l.Notes.
 func (l *messageList) addRefused(r *request, q refused.Query) {

@@ -142,6 +142,7 @@ func templateFuncs(l *wording.Language, a audience) template.FuncMap {
 
 		"shape":             shape,
 		"badge":             badge,
+		"recordState":       recordState,
 		"messageState":      messageState,
 		"variables":         markVariables,
 		"registrationState": registrationState,
