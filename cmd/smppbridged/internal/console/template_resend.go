@@ -25,6 +25,12 @@ func templateResendPage(r *request) error {
 	if err != nil {
 		return err
 	}
+	if r.caller.IsLimited() { // Another account's template does not exist for this user.
+		_, err := adminapi.GetTemplate.Call(r.Context(), shared{r, statusInterval}, adminapi.Empty{}, nil, q.Template)
+		if statusOf(err) == http.StatusNotFound {
+			return r.refuse(http.StatusNotFound, "template.unknown", q.Template)
+		}
+	}
 	q.DryRun = true
 	answer, err := adminapi.ResendMessages.Call(r.Context(), r, q, nil)
 	if err != nil {
