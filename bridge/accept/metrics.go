@@ -13,7 +13,6 @@ import (
 	"smppbridge/bridge/refusal"
 	"smppbridge/bridge/state"
 	"smppbridge/bridge/template"
-	"smppbridge/internal/refusals"
 	"smppbridge/smpp"
 )
 
@@ -98,7 +97,7 @@ func (m *acceptMetrics) refusedFor(account string, msg streak.Message, reason re
 		m.streaks.RefusedSubmit(account, msg, streak.Overload, at)
 		return
 	}
-	if refusals.ClassOf(reason.Name) != refusals.Lost {
+	if refusal.IsIntended(reason.Name) || refusal.IsRetried(reason.Name) {
 		return
 	}
 	switch reason.Name {

@@ -5,6 +5,6 @@
 //	submit.go   describes one refused submit
 //	tally.go    counts refused submits, refused binds and failed deliver_sm by account
 //
-// To add a reason, add it to reasons.go.
-// Then add its advice to cmd/internal/wording/advice.go, and its class to internal/refusals/class.go.
+// To add a reason, add it to reasons.go, and decide there whether it is intended or retried.
+// Then add its advice to cmd/internal/wording/advice.go.
 package refusal

@@ -98,3 +98,18 @@ func Sentences() map[string]string {
 	}
 	return sentences
 }
+
+// IsRetried reports whether the reason with this name only asks the client to submit again later.
+func IsRetried(name string) bool {
+	return name == Rate.Name || name == Window.Name || name == Draining.Name
+}
+
+// IsIntended reports whether the reason with this name means that the message must not be sent.
+func IsIntended(name string) bool {
+	switch name {
+	case OptedOut.Name, DeadNumber.Name, RepeatedNumber.Name, AccountRemoved.Name,
+		AccountPaused.Name, TemplatePaused.Name, PrefixPaused.Name:
+		return true
+	}
+	return false
+}

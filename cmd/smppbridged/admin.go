@@ -44,7 +44,8 @@ func (n *node) markOpened() {
 func (n *node) markStarted() {
 	s := n.admin.api
 	s.Bridge, s.Sender, s.Reconciler, s.Policies = n.bridge, n.sender, n.reconciler, n.policies
-	s.Accounts, s.Refused, s.Unmatched, s.Uploads = n.accounts, n.refused, n.unmatched, n.uploads
+	s.Refused, s.Tally = n.refused, n.tally
+	s.Accounts, s.Unmatched, s.Uploads = n.accounts, n.unmatched, n.uploads
 	s.Tracer, s.Copies, s.Eraser, s.Kept = n.tracer, n.copies, n.eraser, n.kept
 	s.Messages = lookup.Messages{Bridge: n.bridge, Store: n.store, Journal: n.journal, Sync: n.cluster.Sync, Cache: new(lookup.Cache)}
 	s.SMPP, s.SMPPTLS = addrText(n.smppAddr), addrText(n.smppTLSAddr)

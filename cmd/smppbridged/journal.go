@@ -15,8 +15,8 @@ import (
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/refusal"
 	"smppbridge/cluster"
+	"smppbridge/cmd/internal/refusals"
 	"smppbridge/configs"
-	"smppbridge/internal/refusals"
 	"smppbridge/smpp"
 	"smppbridge/store"
 	"smppbridge/store/journal"
@@ -172,14 +172,20 @@ func (n *node) newRefusedLog() *refused.Log {
 	if n.journal != nil {
 		o.Path = filepath.Join(n.opts.DataDir, journalName, "refused.db")
 	}
-	log, started := refused.New(o), time.Now()
-	refusals.Of(log).Silent = func(node string) bool {
+	o.Counter = n.tally
+	return refused.New(o)
+}
+
+// newTally creates the sums of the refused submits.
+func (n *node) newTally() *refusals.Tally {
+	started := time.Now()
+	silent := func(node string) bool {
 		const twoPolls = 2 * cluster.DefaultPulseInterval
 		return slices.ContainsFunc(n.cluster.Members(), func(m cluster.Member) bool {
 			return m.ID == node && (m.Heard > twoPolls || m.Heard < 0 && time.Since(started) > twoPolls)
 		})
 	}
-	return log
+	return refusals.New(n.allNodes(), silent, n.cluster.Now)
 }
 
 // noteReply records an incoming message for the console's page of its phone.

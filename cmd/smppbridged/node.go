@@ -26,6 +26,7 @@ import (
 	"smppbridge/bridge/unmatched"
 	"smppbridge/bridge/upstream"
 	"smppbridge/cluster"
+	"smppbridge/cmd/internal/refusals"
 	"smppbridge/cmd/smppbridged/internal/access"
 	"smppbridge/cmd/smppbridged/internal/audit"
 	"smppbridge/cmd/smppbridged/internal/drain"
@@ -120,6 +121,7 @@ type node struct {
 	spans      *tracing.Tracer // nil if traces.endpoint is not set
 	accounts   *accounts.Reporter
 	refused    *refused.Log
+	tally      *refusals.Tally
 	unmatched  *unmatched.Recorder
 	kept       *kept.Index
 	uploads    *upload.Service
@@ -269,6 +271,7 @@ func (n *node) openStore(context.Context) error {
 }
 
 func (n *node) startBridge(start context.Context) error {
+	n.tally = n.newTally()
 	n.refused, n.unmatched = n.newRefusedLog(), newUnmatchedRecorder(n)
 	n.fitness = newFitnessMonitor(n)
 	trials := newTrialMonitor(n)

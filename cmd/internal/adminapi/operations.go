@@ -6,7 +6,7 @@ import (
 
 	"smppbridge/bridge"
 	"smppbridge/bridge/accounts"
-	"smppbridge/internal/refusals"
+	"smppbridge/cmd/internal/refusals"
 	"smppbridge/smpp/smpptrace"
 	"smppbridge/store/journal"
 	"smppbridge/store/journal/forget"

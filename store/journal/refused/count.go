@@ -8,7 +8,6 @@ import (
 	"github.com/ncruces/go-sqlite3"
 
 	"smppbridge/cluster/gather"
-	"smppbridge/internal/refusals"
 )
 
 // A nodeCount is one node's answer to Count.
@@ -46,18 +45,34 @@ func (l *Log) countLocal(_ context.Context, q Query) (counts []nodeCount, err er
 	return counts, err
 }
 
-// loadTally passes the stored records to the tally, once. The caller holds fileMu.
-func (l *Log) loadTally() error {
+// A Counter keeps sums of a Log's refusals, so that a count need not read the file.
+type Counter interface {
+	// Add counts a new refusal, also one that the Log will drop. It must not block.
+	Add(account, reason string, at time.Time)
+	// Dropped notes that records of an account were dropped, up to a time. The account "" means all.
+	Dropped(account string, until time.Time)
+	// Load is called before each write. Until it has succeeded once, it should call read, which
+	// passes the stored refusals to add.
+	Load(read func(add func(account, reason string, at time.Time)) error) error
+}
+
+type noCounter struct{}
+
+func (noCounter) Add(string, string, time.Time)                          {}
+func (noCounter) Dropped(string, time.Time)                              {}
+func (noCounter) Load(func(func(string, string, time.Time)) error) error { return nil }
+
+// loadCounter offers the stored records to the Counter. The caller holds fileMu.
+func (l *Log) loadCounter() error {
 	if l.opts.Path == "" {
 		return nil
 	}
-	tally := refusals.Of(l)
-	return tally.Load(func(add func(account, reason string, at time.Time)) error {
+	return l.opts.Counter.Load(func(add func(account, reason string, at time.Time)) error {
 		if err := l.file.open(false); err != nil || l.file.conn == nil {
 			return err
 		}
 		err := l.file.query("SELECT system_id, until FROM lost", nil, func(row *sqlite3.Stmt) bool {
-			tally.Dropped(row.ColumnText(0), time.UnixMilli(row.ColumnInt64(1)))
+			l.opts.Counter.Dropped(row.ColumnText(0), time.UnixMilli(row.ColumnInt64(1)))
 			return true
 		})
 		if err != nil {

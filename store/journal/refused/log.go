@@ -9,12 +9,11 @@ import (
 
 	"smppbridge/bridge/refusal"
 	"smppbridge/cluster/gather"
-	"smppbridge/internal/refusals"
 	"smppbridge/store/internal/sqlitecopy"
 )
 
 const (
-	retention  = refusals.Retention
+	retention  = 7 * 24 * time.Hour // cmd/internal/refusals keeps its sums as long
 	maxRecords = 1_000_000
 
 	// Refusals wait in a queue until they are written to disk. When the queue reaches maxQueued
@@ -42,15 +41,12 @@ type Options struct {
 	Now    func() time.Time
 
 	Reserve int64 // free bytes of the disk that Erase must not use
-}
 
-// tallyOwner is embedded under this name, so that a Log has no exported field.
-type tallyOwner = refusals.Owner
+	Counter Counter // may be nil
+}
 
 // A Log keeps the refused submits of this node.
 type Log struct {
-	tallyOwner // refusals.Of returns the sums of the records
-
 	opts   Options
 	lists  *gather.List[search, item]
 	counts *gather.List[Query, nodeCount]
@@ -81,8 +77,10 @@ func (b *batch) drop(account string, at time.Time) {
 // New returns a Log. It does not open the SQLite file, so a damaged file cannot prevent the node
 // from starting.
 func New(o Options) *Log {
+	if o.Counter == nil {
+		o.Counter = noCounter{}
+	}
 	l := &Log{opts: o, queue: newBatch(), file: file{path: o.Path, capacity: maxRecords}}
-	l.tallyOwner = refusals.New(o.Nodes, o.Now)
 	l.lists = gather.NewList(o.Nodes, "refused", l.findLocal)
 	l.counts = gather.NewList(o.Nodes, "refused-count", l.countLocal)
 	return l
@@ -94,7 +92,7 @@ func (l *Log) Add(s refusal.Submit) {
 		return
 	}
 	if s.Reason != ReasonReply {
-		refusals.Of(l).Add(s.Account, s.Reason, s.At)
+		l.opts.Counter.Add(s.Account, s.Reason, s.At)
 	}
 	l.enqueue(s)
 }
@@ -114,7 +112,7 @@ func (l *Log) enqueue(s refusal.Submit) {
 // Run writes queued refusals to the file until ctx ends. Then it writes the remaining refusals
 // and closes the file.
 func (l *Log) Run(ctx context.Context) error {
-	_ = l.withFile(l.loadTally) // After an error, the first write tries again, and reports it.
+	_ = l.withFile(l.loadCounter) // After an error, the first write tries again, and reports it.
 	for pause := writeEvery; ctx.Err() == nil; {
 		select {
 		case <-ctx.Done():
@@ -156,7 +154,7 @@ func (l *Log) withFile(use func() error) error {
 	if err := sqlitecopy.Remove(l.file.path); err != nil {
 		return err
 	}
-	refusals.Of(l).Dropped(allAccounts, l.opts.Now())
+	l.opts.Counter.Dropped(allAccounts, l.opts.Now())
 	l.requeue(batch{lost: map[string]time.Time{allAccounts: l.opts.Now()}})
 	if err = use(); err != nil {
 		_ = l.file.close()
@@ -166,8 +164,8 @@ func (l *Log) withFile(use func() error) error {
 
 // write moves the queued refusals to the SQLite file. The caller holds fileMu.
 func (l *Log) write() error {
-	// The tally has counted the queued refusals, so it must read the file before they enter it.
-	if err := l.loadTally(); err != nil {
+	// The Counter has counted the queued refusals, so it must read the file before they enter it.
+	if err := l.loadCounter(); err != nil {
 		return err
 	}
 	l.queueMu.Lock()
@@ -176,7 +174,7 @@ func (l *Log) write() error {
 	l.queueMu.Unlock()
 	err := l.file.write(b, l.opts.Now())
 	for account, at := range b.lost {
-		refusals.Of(l).Dropped(account, at)
+		l.opts.Counter.Dropped(account, at)
 	}
 	if err != nil {
 		l.requeue(b)

@@ -16,7 +16,6 @@ import (
 	"smppbridge/bridge/refusal"
 	"smppbridge/bridge/statetest"
 	"smppbridge/cluster/gather"
-	"smppbridge/internal/refusals"
 	"smppbridge/store/journal"
 )
 
@@ -34,7 +33,7 @@ func newRig(t testing.TB) *rig {
 	r.Log = New(Options{
 		Path: filepath.Join(t.TempDir(), "refused.db"), Log: slog.New(slog.DiscardHandler), Now: func() time.Time { return r.now },
 		Nodes:  gather.Nodes{Transport: new(statetest.Cluster), Self: "a", Members: func() []string { return nil }},
-		Hidden: func(string, time.Time) bool { return false },
+		Hidden: func(string, time.Time) bool { return false }, Counter: new(total),
 	})
 	t.Cleanup(func() { _ = r.file.close() })
 	return r
@@ -66,6 +65,7 @@ func (r *rig) restart() {
 	if err := r.Run(ctx); err != nil {
 		r.t.Fatal(err)
 	}
+	r.opts.Counter = new(total)
 	r.Log = New(r.opts)
 }
 
@@ -128,23 +128,38 @@ func TestFloodKeepsOtherAccountsInTheQueue(t *testing.T) {
 	}
 }
 
-// wantTally checks the sums of the last days.
-func (r *rig) wantTally(count int64, dropped int) {
+// A total is the simplest Counter.
+type total struct {
+	count           int
+	dropped, loaded bool
+}
+
+func (c *total) Add(string, string, time.Time) { c.count++ }
+func (c *total) Dropped(string, time.Time)     { c.dropped = true }
+
+func (c *total) Load(read func(func(string, string, time.Time)) error) (err error) {
+	if !c.loaded {
+		err = read(c.Add)
+		c.loaded = err == nil
+	}
+	return err
+}
+
+func (r *rig) wantTotal(count int, dropped bool) {
 	r.t.Helper()
-	c, err := refusals.Of(r).Count(r.t.Context(), refusals.Query{}, nil)
-	if err != nil || len(c.Groups) != 1 || c.Groups[0].Count != count || len(c.Dropped) != dropped {
-		r.t.Errorf("counts = %+v, error = %v; want one group of %d, and %d drops", c, err, count, dropped)
+	if got, want := *r.opts.Counter.(*total), (total{count, dropped, true}); got != want {
+		r.t.Errorf("the counter has %+v, want %+v", got, want)
 	}
 }
 
-func TestTallyHasTheStoredAndTheQueuedRecords(t *testing.T) {
+func TestCounterHasTheStoredAndTheQueuedRecords(t *testing.T) {
 	r := newRig(t)
 	reply := refusal.Submit{At: r.now, Account: "shop", Phone: phone, Reason: ReasonReply}
 	r.Add(reply)
 	r.add(5, "shop", phone)
 	r.file.capacity = 4
 	r.find(Query{}, 4)
-	r.wantTally(5, 1)
+	r.wantTotal(5, true)
 
 	r.Add(reply)
 	r.file.capacity = maxRecords
@@ -152,7 +167,7 @@ func TestTallyHasTheStoredAndTheQueuedRecords(t *testing.T) {
 	r.add(2, "shop", phone)
 	r.find(Query{}, 6)
 	r.add(1, "shop", phone)
-	r.wantTally(7, 1)
+	r.wantTotal(7, true)
 }
 
 func TestOldRecordsAreDeleted(t *testing.T) {
@@ -176,7 +191,7 @@ func TestDamagedFileIsReplacedAndNamed(t *testing.T) {
 	if p := r.find(Query{Account: "shop"}, 2); len(p.Lost) != 1 {
 		t.Errorf("Page.Lost = %v, want one entry", p.Lost)
 	}
-	r.wantTally(2, 1)
+	r.wantTotal(2, true)
 }
 
 func TestRecordsWaitWhileTheFileCannotBeWritten(t *testing.T) {
@@ -188,7 +203,7 @@ func TestRecordsWaitWhileTheFileCannotBeWritten(t *testing.T) {
 	}
 	r.file.path = r.opts.Path
 	r.find(Query{}, 2)
-	r.wantTally(2, 0)
+	r.wantTotal(2, false)
 }
 
 func TestForgottenPhoneIsHidden(t *testing.T) {

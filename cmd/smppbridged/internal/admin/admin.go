@@ -42,6 +42,7 @@ import (
 	"smppbridge/bridge/unmatched"
 	"smppbridge/cluster"
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/refusals"
 	"smppbridge/cmd/internal/wording"
 	"smppbridge/cmd/smppbridged/internal/access"
 	"smppbridge/cmd/smppbridged/internal/audit"
@@ -89,6 +90,7 @@ type Server struct {
 	Policies      *policychange.Service
 	Accounts      *accounts.Reporter
 	Refused       *refused.Log
+	Tally         *refusals.Tally
 	Unmatched     *unmatched.Recorder
 	Kept          *kept.Index
 	Uploads       *upload.Service

@@ -12,8 +12,8 @@ import (
 	"smppbridge/bridge"
 	"smppbridge/bridge/again"
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/refusals"
 	"smppbridge/cmd/smppbridged/internal/lookup"
-	"smppbridge/internal/refusals"
 	"smppbridge/store"
 	"smppbridge/store/journal"
 	"smppbridge/store/journal/forget"
@@ -80,7 +80,7 @@ func (s *Server) findRefused(r request, q refused.Query) (out refused.Page, err 
 }
 
 func (s *Server) countRefused(r request, q refusals.Query) (refusals.Counts, error) {
-	counts, err := refusals.Of(s.Refused).Count(r.Context(), q, journal.ScopeOf(r.Context()))
+	counts, err := s.Tally.Count(r.Context(), q, journal.ScopeOf(r.Context()))
 	return counts, adminapi.WithStatus(http.StatusBadRequest, err)
 }
 

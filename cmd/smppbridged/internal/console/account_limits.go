@@ -4,8 +4,8 @@ import (
 	"smppbridge/bridge/accounts"
 	"smppbridge/bridge/billing"
 	"smppbridge/bridge/refusal"
+	"smppbridge/cmd/internal/refusals"
 	"smppbridge/cmd/internal/wording"
-	"smppbridge/internal/refusals"
 	"smppbridge/store/journal"
 )
 

@@ -6,7 +6,7 @@ import (
 	"smppbridge/bridge/accounts"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/alerts"
-	"smppbridge/internal/refusals"
+	"smppbridge/cmd/internal/refusals"
 	"smppbridge/store/journal"
 )
 

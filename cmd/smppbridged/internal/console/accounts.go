@@ -8,7 +8,7 @@ import (
 	"smppbridge/bridge/policy"
 	"smppbridge/cluster/gather"
 	"smppbridge/cmd/internal/adminapi"
-	"smppbridge/internal/refusals"
+	"smppbridge/cmd/internal/refusals"
 	"smppbridge/store/journal"
 )
 

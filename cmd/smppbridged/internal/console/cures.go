@@ -8,7 +8,7 @@ import (
 	"smppbridge/bridge/refusal"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/alerts"
-	"smppbridge/internal/refusals"
+	"smppbridge/cmd/internal/refusals"
 	"smppbridge/store/journal"
 )
 

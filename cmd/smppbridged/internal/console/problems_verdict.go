@@ -6,8 +6,8 @@ import (
 	"smppbridge/bridge/policy"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/alerts"
+	"smppbridge/cmd/internal/refusals"
 	"smppbridge/cmd/internal/wording"
-	"smppbridge/internal/refusals"
 )
 
 // A trouble has the problems of a page, and the refusals of the last hour.

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
+	"smppbridge/cmd/internal/refusals"
 	"smppbridge/cmd/internal/wording"
-	"smppbridge/internal/refusals"
 	"smppbridge/store/journal"
 )
 

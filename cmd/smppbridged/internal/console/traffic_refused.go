@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/refusals"
 	"smppbridge/cmd/internal/wording"
-	"smppbridge/internal/refusals"
 	"smppbridge/store/journal"
 )
 

@@ -16,9 +16,9 @@ import (
 	"smppbridge/bridge/statetest"
 	"smppbridge/cluster/gather"
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/refusals"
 	"smppbridge/cmd/internal/wording"
 	"smppbridge/configs"
-	"smppbridge/internal/refusals"
 	"smppbridge/store"
 	"smppbridge/store/journal"
 )
@@ -41,7 +41,7 @@ func newRefusalRig(t *testing.T, endings map[store.Ending]int) *refusalRig {
 	rig := &refusalRig{}
 	rig.request, _ = trafficRequest(t, now, messages)
 	nodes := gather.Nodes{Transport: new(statetest.Cluster), Self: "a", Members: func() []string { return rig.members }}
-	rig.tally = refusals.Of(refusals.New(nodes, func() time.Time { return now }))
+	rig.tally = refusals.New(nodes, func(string) bool { return false }, func() time.Time { return now })
 	if err := rig.tally.Load(func(func(string, string, time.Time)) error { return nil }); err != nil {
 		t.Fatal(err)
 	}

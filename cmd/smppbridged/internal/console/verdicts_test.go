@@ -16,11 +16,11 @@ import (
 	"smppbridge/bridge/refusal"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/alerts"
+	"smppbridge/cmd/internal/refusals"
 	"smppbridge/cmd/internal/wording"
 	"smppbridge/cmd/manual"
 	"smppbridge/cmd/smppbridged/internal/access"
 	"smppbridge/configs"
-	"smppbridge/internal/refusals"
 )
 
 var (

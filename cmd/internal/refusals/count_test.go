@@ -52,7 +52,7 @@ func twoNodes(t *testing.T) (a, b *Tally, handlers map[string]handler) {
 	handlers = map[string]handler{}
 	start := func(id string) *Tally {
 		nodes := gather.Nodes{Transport: network{id, handlers}, Self: id, Members: func() []string { return []string{"a", "b"} }}
-		tally := Of(New(nodes, func() time.Time { return now }))
+		tally := New(nodes, func(string) bool { return false }, func() time.Time { return now })
 		if err := tally.Load(func(func(string, string, time.Time)) error { return nil }); err != nil {
 			t.Fatal(err)
 		}
@@ -139,7 +139,7 @@ func TestCountNamesTheNodesThatItLacks(t *testing.T) {
 		"frozen": func(_, _ *Tally, handlers map[string]handler) {
 			handlers["b"] = func(ctx context.Context, _ string, _ []byte) ([]byte, error) { <-ctx.Done(); return nil, ctx.Err() }
 		},
-		"silent":   func(a, _ *Tally, _ map[string]handler) { a.Silent = func(node string) bool { return node == "b" } },
+		"silent":   func(a, _ *Tally, _ map[string]handler) { a.silent = func(node string) bool { return node == "b" } },
 		"starting": func(_, b *Tally, _ map[string]handler) { b.loaded = false },
 	} {
 		a, b, handlers := twoNodes(t)
@@ -171,7 +171,7 @@ func TestMemoryDoesNotGrowWithTime(t *testing.T) {
 	a, _, _ := twoNodes(t)
 	at := now
 	a.now = func() time.Time { return at }
-	for ; at.Before(now.Add(2 * Retention)); at = at.Add(30 * time.Second) {
+	for ; at.Before(now.Add(2 * retention)); at = at.Add(30 * time.Second) {
 		a.Add("lis", "rate", at)
 	}
 	if cells := a.histories[0].cells; len(cells[minutes]) != 121 || len(cells[hours]) != 169 {

@@ -4,7 +4,7 @@
 //	tally.go  holds one node's sums for each minute and hour
 //	count.go  adds up the sums of all nodes for a period
 //
-// Package store/journal/refused stores the records, and keeps a [Tally] beside them. A count reads
+// Package store/journal/refused stores the records, and passes them to a [Tally]. A count reads
 // only those sums in memory. So it never waits for the disk, and a million refusals cost no more
 // than the minutes and hours in which they happened.
 package refusals
@@ -23,11 +23,10 @@ const (
 
 // ClassOf returns the class of a reason, given its name. A reason of a newer version is Lost.
 func ClassOf(reason string) Class {
-	switch reason {
-	case refusal.Rate.Name, refusal.Window.Name, refusal.Draining.Name:
+	switch {
+	case refusal.IsRetried(reason):
 		return Retried
-	case refusal.OptedOut.Name, refusal.DeadNumber.Name, refusal.RepeatedNumber.Name, refusal.AccountRemoved.Name,
-		refusal.AccountPaused.Name, refusal.TemplatePaused.Name, refusal.PrefixPaused.Name:
+	case refusal.IsIntended(reason):
 		return Intended
 	}
 	return Lost

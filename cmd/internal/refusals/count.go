@@ -118,7 +118,7 @@ type withoutSilent struct {
 }
 
 func (w withoutSilent) Ask(ctx context.Context, node, subject string, request []byte) ([]byte, error) {
-	if w.tally.Silent != nil && w.tally.Silent(node) {
+	if w.tally.silent(node) {
 		return nil, errors.New("the node is silent")
 	}
 	return w.Transport.Ask(ctx, node, subject, request)

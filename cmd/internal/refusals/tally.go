@@ -9,8 +9,8 @@ import (
 	"smppbridge/cluster/gather"
 )
 
-// Retention is how long a node keeps its refusals.
-const Retention = 7 * 24 * time.Hour
+// retention is how long package refused keeps the records.
+const retention = 7 * 24 * time.Hour
 
 // A resolution is a length of time for which a Tally has sums.
 type resolution int
@@ -21,16 +21,13 @@ const (
 )
 
 func (r resolution) step() time.Duration { return [...]time.Duration{time.Minute, time.Hour}[r] }
-func (r resolution) kept() time.Duration { return [...]time.Duration{2 * time.Hour, Retention}[r] }
+func (r resolution) kept() time.Duration { return [...]time.Duration{2 * time.Hour, retention}[r] }
 
-// A Tally holds the sums of one node's refusals.
+// A Tally holds the sums of one node's refusals. It is a refused.Counter.
 type Tally struct {
-	// Silent reports whether a node has stopped answering. A count does not wait for such a node.
-	// Set it before the first count, or leave it nil.
-	Silent func(node string) bool
-
-	now   func() time.Time
-	nodes *gather.List[search, item]
+	silent func(node string) bool
+	now    func() time.Time
+	nodes  *gather.List[search, item]
 
 	// A count takes mu for one history at a time, so that it never holds up a refusal.
 	mu        sync.Mutex
@@ -58,21 +55,13 @@ func (c cell) plus(other cell) cell {
 	return cell{c.count + other.count, min(c.first, other.first), max(c.last, other.last)}
 }
 
-// An Owner is embedded in the type that feeds a Tally. [Of] then finds the Tally, and that type
-// needs no exported name for it.
-type Owner struct{ tally *Tally }
-
-func (o Owner) owned() *Tally { return o.tally }
-
-// Of returns the Tally of an Owner.
-func Of(o interface{ owned() *Tally }) *Tally { return o.owned() }
-
-// New makes a Tally, and registers its handler for the counts of other nodes.
-func New(nodes gather.Nodes, now func() time.Time) Owner {
-	t := &Tally{now: now, byKind: map[kind]*history{}, dropped: map[string]time.Time{}}
+// New makes a Tally, and registers its handler for the counts of other nodes. A count does not wait
+// for a node that is silent.
+func New(nodes gather.Nodes, silent func(node string) bool, now func() time.Time) *Tally {
+	t := &Tally{silent: silent, now: now, byKind: map[kind]*history{}, dropped: map[string]time.Time{}}
 	nodes.Transport = withoutSilent{nodes.Transport, t}
 	t.nodes = gather.NewList(nodes, "refusal-sums", t.countLocal)
-	return Owner{t}
+	return t
 }
 
 // Add counts a refusal.
