@@ -331,7 +331,7 @@ groups:
 
       - alert: SmppbridgeAccountThrottled
         expr: >-
-          sum by (account) (rate(smppbridge_bridge_submits_total{status="ESME_RTHROTTLED"}[15m]))
+          sum by (account) (rate(smppbridge_bridge_throttled_submits_total[15m]))
           / sum by (account) (rate(smppbridge_bridge_submits_total[15m])) > 0.5
         for: 15m
         labels: {severity: warn}

@@ -71,7 +71,7 @@ func (a *Acceptor) Submit(ctx context.Context, account string, drafts []policy.D
 	}
 	for _, r := range sub.direct.results {
 		if r.Err != nil {
-			a.metrics.refused(account, smpp.StatusOf(r.Err, smpp.StatusSysErr))
+			a.metrics.refused(account, refusal.Of(r.Err))
 		} else {
 			a.countAccepted(sub, streak.Message{}, r)
 		}

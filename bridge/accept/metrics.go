@@ -22,6 +22,7 @@ type acceptMetrics struct {
 	submits    *prometheus.CounterVec
 	duplicates *prometheus.CounterVec
 	invalid    *prometheus.CounterVec
+	throttled  *prometheus.CounterVec
 	streaks    *streak.Counts
 	unsettled  prometheus.Counter
 	latency    prometheus.Histogram
@@ -42,6 +43,9 @@ func newAcceptMetrics(reg prometheus.Registerer, node *state.Node) *acceptMetric
 		invalid: f.NewCounterVec(prometheus.CounterOpts{
 			Name: "smppbridge_bridge_invalid_submits_total",
 			Help: "Messages refused for their text, fields or number, by account. Each number of a list counts."}, []string{"account"}),
+		throttled: f.NewCounterVec(prometheus.CounterOpts{
+			Name: "smppbridge_bridge_throttled_submits_total",
+			Help: "Submits refused by a rate, quota, budget or cap, by account. A pause has the same status, but does not count."}, []string{"account"}),
 		streaks: streak.In(reg, node),
 		unsettled: f.NewCounter(prometheus.CounterOpts{
 			Name: "smppbridge_bridge_unsettled_total",
@@ -87,8 +91,12 @@ func (m *acceptMetrics) countOK(account string, msg streak.Message) {
 func (m *acceptMetrics) duplicate(account string) { m.duplicates.WithLabelValues(account).Inc() }
 
 // refused counts a refused submit by its status.
-func (m *acceptMetrics) refused(account string, status smpp.Status) {
-	m.submits.WithLabelValues(account, status.String()).Inc()
+func (m *acceptMetrics) refused(account string, reason refusal.Reason) {
+	m.submits.WithLabelValues(account, reason.Status.String()).Inc()
+	switch reason.Name {
+	case refusal.Rate.Name, refusal.DailyQuota.Name, refusal.Budget.Name, refusal.Cap.Name:
+		m.throttled.WithLabelValues(account).Inc()
+	}
 }
 
 // refusedFor counts one refused destination for the alerts AccountRefused and SubmitsRefused.

@@ -6,6 +6,7 @@ import (
 
 	"smppbridge/bridge/internal/layer"
 	"smppbridge/bridge/policy"
+	"smppbridge/bridge/refusal"
 	"smppbridge/bridge/session"
 	"smppbridge/bridge/state"
 	"smppbridge/smpp"
@@ -186,11 +187,11 @@ func (a *Acceptor) failed(sub *submission) (list []smpp.Unsuccess) {
 		if err == nil {
 			continue
 		}
-		st := smpp.StatusOf(err, smpp.StatusSysErr)
-		a.metrics.refused(sub.session.Account, st)
+		reason := refusal.Of(err)
+		a.metrics.refused(sub.session.Account, reason)
 		d := &sub.multi.pdu.Destinations[i]
 		a.recordRefusal(clientOf(sub.session), sub.to(a.phoneOf(sub.session.Account, d.TON, d.Addr)), err)
-		u := smpp.Unsuccess{TON: d.TON, NPI: d.NPI, Addr: d.Addr, Status: st}
+		u := smpp.Unsuccess{TON: d.TON, NPI: d.NPI, Addr: d.Addr, Status: reason.Status}
 		if d.List != "" {
 			u.Addr = d.List
 		}

@@ -21,7 +21,7 @@ var errDraining = errors.New("the node is stopping, or the bind is no longer all
 func (a *Acceptor) refuse(sub *submission, err error) {
 	s, reason := sub.session, refusal.Of(err)
 	s.DropMark(sub.message.Origin.Mark)
-	a.metrics.refused(s.Account, reason.Status)
+	a.metrics.refused(s.Account, reason)
 	a.policy.ReportRefusedText(s.Account, err)
 	if v := sub.traceparent(); v != "" {
 		a.traceRefusal(Client{Account: s.Account, Traceparent: v}, sub.spanName(), err)
@@ -73,7 +73,7 @@ func (a *Acceptor) Refused(c Client, to string, err error) {
 }
 
 func (a *Acceptor) refuseDirect(c Client, to string, text streak.Hash, err error) {
-	a.metrics.refused(c.Account, smpp.StatusOf(err, smpp.StatusSysErr))
+	a.metrics.refused(c.Account, refusal.Of(err))
 	a.traceRefusal(c, httpSpan, err)
 	phone := a.phoneOf(c.Account, 0, to)
 	a.recordRefusal(c, streak.Message{Phone: phone[:min(len(phone), maxRecordedDigits)], Text: text}, err)

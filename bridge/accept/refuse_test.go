@@ -1,10 +1,29 @@
 package accept
 
 import (
+	"slices"
 	"testing"
 
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/testutil"
+
 	"smppbridge/bridge/refusal"
+	"smppbridge/bridge/state"
 )
+
+func TestOnlyALimitThrottles(t *testing.T) {
+	m := newAcceptMetrics(prometheus.NewRegistry(), &state.Node{})
+	var got []string
+	for _, reason := range refusal.All() {
+		m.refused(reason.Name, reason)
+		if testutil.ToFloat64(m.throttled.WithLabelValues(reason.Name)) > 0 {
+			got = append(got, reason.Name)
+		}
+	}
+	if want := []string{"rate", "daily_quota", "cap", "budget"}; !slices.Equal(got, want) {
+		t.Errorf("reasons that count as throttled = %q, want %q", got, want)
+	}
+}
 
 func TestDetailNamesTheLengthOfAMistypedNumber(t *testing.T) {
 	const tenDigits = "the number has 10 digits, but a mainland mobile number has 11"

@@ -27,12 +27,12 @@ var sessionAlerts = []*Alert{{
 	Name: "AccountThrottled", About: adminapi.KindAccount, Wait: 15 * time.Minute,
 	Cure: SeeLimits,
 	Conditions: []*Condition{{
-		Value: increase("bridge_submits_total", 15, with("status", "ESME_RTHROTTLED")),
+		Value: increase("bridge_throttled_submits_total", 15),
 		Base:  increase("bridge_submits_total", 15), Test: ShareAbove, Limit: 0.5,
 	}},
 	Prometheus: Rule{
 		Expr: `
-			sum by (account) (rate(smppbridge_bridge_submits_total{status="ESME_RTHROTTLED"}[15m]))
+			sum by (account) (rate(smppbridge_bridge_throttled_submits_total[15m]))
 			/ sum by (account) (rate(smppbridge_bridge_submits_total[15m])) > 0.5`,
 		Summary: "Account {{ $labels.account }} submits more than twice what its limits allow.",
 	},

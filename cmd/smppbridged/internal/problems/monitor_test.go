@@ -131,7 +131,8 @@ func (w *network) expect(want string) adminapi.Problems {
 
 func TestConditions(t *testing.T) {
 	const (
-		throttled = "a bridge_submits_total 6 account=x status=ESME_RTHROTTLED;"
+		paused    = "a bridge_submits_total 6 account=x status=ESME_RTHROTTLED"
+		throttled = paused + "; a bridge_throttled_submits_total 6 account=x;"
 		failed    = "a bridge_results_total 2 account=x state=failed error=111"
 		retried   = "b bridge_outcomes_total 6 route=r outcome=retry"
 		accepted  = "b bridge_outcomes_total 91 route=r outcome=accepted"
@@ -148,6 +149,7 @@ func TestConditions(t *testing.T) {
 		{"expired certificate", "b cluster_certificate_expiry_timestamp_seconds 1", "ClusterCertificateExpires:b"},
 		{"throttled", throttled + "b bridge_submits_total 5 account=x status=ESME_ROK", "AccountThrottled:x"},
 		{"throttled on one node only", throttled + "b bridge_submits_total 6 account=x status=ESME_ROK", ""},
+		{"refused by a pause", paused, ""},
 		{"two failures", failed, ""},
 		{"failures under two leaders", failed + "; b bridge_results_total 1 account=x state=failed error=199", "MessagesFail:x"},
 		{"phones off", "a bridge_results_total 9 account=x state=failed error=101", ""},
