@@ -2,11 +2,14 @@ package console
 
 import (
 	"slices"
+	"time"
 
 	"smppbridge/bridge/accounts"
+	"smppbridge/bridge/refusal"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/alerts"
 	"smppbridge/cmd/internal/refusals"
+	"smppbridge/cmd/internal/wording"
 	"smppbridge/store/journal"
 )
 
@@ -38,10 +41,13 @@ func (v *accountView) judge(r *request, all problemList) {
 }
 
 func (v *accountView) withoutTrouble(r *request, own trouble, others problemList) (answer verdict) {
-	a := v.Account
+	a, turnedAway := v.Account, v.lastTurnedAway()
 	switch reason := usedUpLimit(a.Blocked); {
 	case reason != "":
 		answer = r.usedUpVerdict(a.SystemID, reason)
+	case turnedAway.After(own.refused.query.Since):
+		answer = verdict{State: stateNeedsYou, Sentence: r.t("account.turned_away", wording.MinuteOnDay(turnedAway, r.now)), Detail: r.t("account.turned_away.how")}
+		r.suggest(&answer, "cure.faults", accountURL(a.SystemID)+"#faults")
 	case len(others.Rows) > 0:
 		answer = verdict{State: stateNeedsYou, Sentence: r.t("account.gateway"), Detail: others.Rows[0].Sentence}
 		r.suggest(&answer, "cure.overview", "/")
@@ -61,6 +67,17 @@ func (v *accountView) withoutTrouble(r *request, own trouble, others problemList
 		answer = own.well(r, "account.well")
 	}
 	return answer
+}
+
+// lastTurnedAway returns when the client may last have been refused before it could submit. No count
+// of refused submits has these attempts. Refused binds do not matter while the account has a session.
+func (v *accountView) lastTurnedAway() (last time.Time) {
+	for _, p := range v.Faults {
+		if (p.Operation == refusal.OpHTTP || p.Operation == refusal.OpBind && v.Account.Bound == 0) && p.Last.After(last) {
+			last = p.Last
+		}
+	}
+	return last
 }
 
 // isIdle reports whether an account surely has no message in the last idleDays.

@@ -67,6 +67,9 @@ func (v *overviewView) withoutTrouble(r *request, t trouble) (answer verdict) {
 	case t.problemsUnknown() || v.Nodes.Up < v.Nodes.Total || v.Routes.Unknown || v.AccountsError != nil:
 		answer = verdict{State: stateNeedsYou, Sentence: r.t("overview.unknown")}
 		r.leadTo(&answer, link{r.t("cure.nodes"), "/nodes", r.mayOpen("/nodes")})
+	case v.Routes.Working < v.Routes.Total:
+		answer = v.Routes.answer(r)
+		r.suggest(&answer, "cure.routes", "/routes")
 	case usedUp >= 0:
 		account := v.Accounts.Rows[usedUp].Name
 		answer = r.usedUpVerdict(account, v.Accounts.Accounts[account].UsedUp)

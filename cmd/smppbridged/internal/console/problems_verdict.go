@@ -85,7 +85,7 @@ func (t trouble) refine(r *request, p problemRow) problemRow {
 func (t trouble) refusalRow(r *request, problems []problemRow) (problemRow, bool) {
 	for _, g := range t.lost {
 		c := r.refusalCure(g)
-		if slices.ContainsFunc(problems, func(p problemRow) bool { return p.Cure.URL == c.URL }) {
+		if slices.ContainsFunc(problems, func(p problemRow) bool { return p.Cure.link == c.link }) {
 			continue
 		}
 		total, reason := t.refused.Total, r.words.Word("refusal."+g.Reason, g.Reason)

@@ -225,11 +225,7 @@ func (r *request) noteDelivery(f *figure, t traffic) {
 	if mean >= 2*time.Second {
 		slower.Slower = (mean - time.Millisecond).Truncate(time.Second).String()
 	}
-	key, class := "traffic.mean", state("")
-	if mean > 30*time.Second {
-		key, class = "traffic.late", stateNeedsYou
-	}
-	f.Notes = append(f.Notes, figureNote{linkedNumber{r.t(key, r.words.ShortDuration(mean)), messagesURL(slower)}, class, ""})
+	f.note(r.t("traffic.mean", r.words.ShortDuration(mean)), messagesURL(slower))
 }
 
 // markFigures gives the delivered share and the open messages the colour of their most serious

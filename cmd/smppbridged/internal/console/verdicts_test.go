@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"smppbridge/bridge/accounts"
 	"smppbridge/bridge/refusal"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/alerts"
@@ -197,6 +198,10 @@ func TestVerdicts(t *testing.T) {
 	removed := refusalsOf("no_template")
 	removed.Groups[0].Account = "gone"
 	answer := func(path, text string) map[string]string { return map[string]string{path: text} }
+	fault := func(operation string, ago time.Duration) string {
+		r, _ := requestWith(t, "", nil, 0)
+		return `,"problems":` + encoded(t, []accounts.Problem{{Operation: operation, Reason: "password", Count: 1, Last: r.now.Add(-ago)}})
+	}
 	silent := answer("/v1/messages/refused/count", `{"unanswered":[{"node":"n2"}]}`)
 	for _, c := range []struct {
 		name, paths string
@@ -225,6 +230,7 @@ func TestVerdicts(t *testing.T) {
 		{"no count", "/ /accounts/a", site{answers: answer("/v1/messages/refused/count", "?")}, []string{"may have been refused"}},
 		{"no list of problems", "/ /accounts/a", site{answers: answer("/v1/problems", "?")}, []string{"not fully known", `href="/nodes"`}},
 		{"no metrics", "/ /accounts/a", site{problems: adminapi.Problems{Unanswered: []string{"n2"}}}, []string{"not fully known"}},
+		{"a route is down before it is a problem", "/", site{answers: answer("/v1/routes", `{"routes":[{"circuit":"open"}]}`)}, []string{"verdict warn", `href="/routes"`}},
 		{"no routes", "/", site{answers: answer("/v1/routes", "?")}, []string{"not fully known"}},
 		{"no accounts", "/", site{answers: answer("/v1/accounts", "?")}, []string{"not fully known"}},
 		{"a new member is silent", "/", site{answers: answer("/v1/cluster", `{"members":[{"heard_ms":-1}]}`)}, []string{"not fully known"}},
@@ -250,6 +256,11 @@ func TestVerdicts(t *testing.T) {
 		{"a template is paused", "/accounts/a", site{problems: problemsOf(braked[1])}, []string{"may affect this account"}},
 		{"another account's template", "/accounts/a", site{problems: problemsOf(braked[1]), answers: answer("/v1/accounts/a/client", "{}")}, []string{"verdict ok"}},
 		{"a node's warning", "/accounts/a", site{problems: problemsNamed("LogBroken")}, []string{"verdict ok"}},
+		{"a refused request", "/accounts/a", site{account: `,"bound":1` + fault("http", time.Minute)}, []string{"verdict warn", "HTTP request was refused", "#faults"}},
+		{"a refused login", "/accounts/a", site{account: fault("bind", time.Minute)}, []string{"verdict warn", "#faults"}},
+		{"a refused login beside a session", "/accounts/a", site{account: `,"bound":1` + fault("bind", time.Minute)}, []string{"verdict ok"}},
+		{"an old refused login", "/accounts/a", site{account: fault("bind", 2*time.Hour)}, []string{"verdict ok"}},
+		{"an ignored field", "/accounts/a", site{account: fault("ignored", time.Minute)}, []string{"verdict ok"}},
 		{"the cure is this page", "/accounts/a", site{problems: problemsNamed("Pumping")}, []string{"SMS pumping", "!btn"}},
 		{"a dry run", "/accounts/a", site{account: `,"dry_run":true`}, []string{"no SMS is sent", "/policy/edit"}},
 		{"an upload", "/accounts/a", site{answers: answer("/v1/uploads", `{"accounts":["a"]}`)}, []string{"is moving", "/accounts/a/texts"}},
@@ -276,6 +287,14 @@ func TestFurtherTroubleFollowsTheVerdict(t *testing.T) {
 	wantTexts(t, "a refusal without a problem", further(s), "202 submits were refused", "1 of them from the account a: Not a mobile number")
 	s.user = viewer
 	wantTexts(t, "a viewer", further(s), "spent its budget", "!Raise the limit")
+	s = site{problems: problemsNamed("WebhookKeyMissing"), refused: refusalsOf("daily_quota")}
+	wantTexts(t, "another cure on the same page", further(s), "201 submits were refused", "Raise the limit")
+}
+
+func TestOnlyAProblemColoursAFigure(t *testing.T) {
+	slow := site{answers: map[string]string{"/v1/messages/count": `{"total":{"accepted":1,"ended":1,"delivered":1,"seconds":600}}`}}
+	figures := regexp.MustCompile(`(?s)<dl class="figs sum">.*?</dl>`).FindString(slow.open(t, "/"))
+	wantTexts(t, "a slow delivery", figures, "to the phone on average", "!warn")
 }
 
 func TestChecksAndStates(t *testing.T) {
