@@ -3,13 +3,13 @@ package console
 import (
 	"io"
 	"net/http"
-	"regexp"
 	"strconv"
 	"strings"
 
 	"smppbridge/bridge/provider"
 	"smppbridge/cmd/internal/onboard/drafts"
 	"smppbridge/cmd/internal/spreadsheet"
+	"smppbridge/cmd/internal/wording"
 )
 
 // These are the downloads of the page "Moving a system".
@@ -36,7 +36,7 @@ func newDraftsDownload(account string, rows []groupView) draftsDownload {
 	}
 	v := draftsDownload{
 		Filing:   [][]string{command("review"), command("file", strings.Fields(drafts.FilingFlags)...)},
-		Adopting: [][]string{command("follow"), command("adopt", "--account", shellWord(account))},
+		Adopting: [][]string{command("follow"), command("adopt", "--account", wording.ShellWord(account))},
 	}
 	for _, row := range rows {
 		if row.Form == nil || row.Form.Futile != "" {
@@ -60,15 +60,6 @@ func (v *groupView) draftToFile() *drafts.Draft {
 		d.State, d.Code, d.FiledText, d.Reason = states[filed.State], filed.Code, filed.Text, filed.Reason
 	}
 	return d
-}
-
-var plainWord = regexp.MustCompile(`^[\w.-]+$`)
-
-func shellWord(s string) string {
-	if plainWord.MatchString(s) {
-		return s
-	}
-	return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'"
 }
 
 func downloadDrafts(r *request) error {

@@ -2,9 +2,7 @@ package policychange
 
 import (
 	"context"
-	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -14,6 +12,7 @@ import (
 	"smppbridge/bridge/dispatch"
 	"smppbridge/bridge/policy"
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/wording"
 	"smppbridge/cmd/smppbridged/internal/access"
 	"smppbridge/configs"
 	"smppbridge/configs/textfile"
@@ -33,7 +32,7 @@ func lostOptOutWarnings(st *store.Store, old, next *configs.Policy) (warnings []
 			return nil, err
 		}
 		if n > 0 {
-			warnings = append(warnings, textfile.Errorf("the opt-outs of account %s (%d) do not apply to another name. Carry them over with: smppctl optout list --account %s --unmasked | smppctl optout import - --account NEW", id, n, shellWord(id)))
+			warnings = append(warnings, textfile.Errorf("the opt-outs of account %s (%d) do not apply to another name. Carry them over with: smppctl optout list --account %s --unmasked | smppctl optout import - --account NEW", id, n, wording.ShellWord(id)))
 		}
 	}
 	return warnings, nil
@@ -90,7 +89,7 @@ func (s *Service) leftoverWarnings(ctx context.Context, old, next *configs.Polic
 func (s *Service) leftoverKeys(a *configs.Account) (warnings []error) {
 	id, now := a.SystemID, s.Cluster.Now()
 	if len(accountkey.Valid(s.Store, id, now)) > 0 {
-		warnings = append(warnings, textfile.Errorf("the name %s still has a key for the HTTP API and webhooks. End it with: smppctl key off %s", id, shellWord(id)))
+		warnings = append(warnings, textfile.Errorf("the name %s still has a key for the HTTP API and webhooks. End it with: smppctl key off %s", id, wording.ShellWord(id)))
 	}
 	if usesCMPP(*a) && len(accountkey.CMPPSecrets(s.Store, id, now)) > 0 {
 		warnings = append(warnings, leftoverSecret(id))
@@ -99,12 +98,12 @@ func (s *Service) leftoverKeys(a *configs.Account) (warnings []error) {
 }
 
 func leftoverSecret(id string) error {
-	return textfile.Errorf("the name %s still has a CMPP secret. Replace it with: smppctl key cmpp %s --now", id, shellWord(id))
+	return textfile.Errorf("the name %s still has a CMPP secret. Replace it with: smppctl key cmpp %s --now", id, wording.ShellWord(id))
 }
 
 func (s *Service) leftoverMessages(id string) (warnings []error) {
 	if n := store.OutboxSize(s.Store, id); n > 0 {
-		warnings = append(warnings, textfile.Errorf("the name %s still has receipts and replies (%d), which its new client will get. Drop them with: smppctl cancel --account %s --outbox", id, n, shellWord(id)))
+		warnings = append(warnings, textfile.Errorf("the name %s still has receipts and replies (%d), which its new client will get. Drop them with: smppctl cancel --account %s --outbox", id, n, wording.ShellWord(id)))
 	}
 	waiting := 0
 	for _, lane := range dispatch.Lanes {
@@ -115,7 +114,7 @@ func (s *Service) leftoverMessages(id string) (warnings []error) {
 		}
 	}
 	if waiting > 0 {
-		warnings = append(warnings, textfile.Errorf("the name %s still has waiting messages (%d), which will be sent. End them with: smppctl cancel --account %s", id, waiting, shellWord(id)))
+		warnings = append(warnings, textfile.Errorf("the name %s still has waiting messages (%d), which will be sent. End them with: smppctl cancel --account %s", id, waiting, wording.ShellWord(id)))
 	}
 	return warnings
 }
@@ -124,9 +123,9 @@ func leftoverPauses(id string, pauses []bridge.Brake) (warnings []error) {
 	for _, p := range pauses {
 		switch owner, _ := policy.SplitPrefixName(p.Name); {
 		case p.Kind == policy.PauseAccount && p.Name == id:
-			warnings = append(warnings, textfile.Errorf("the name %s is still paused, so its messages are not sent. End the pause with: smppctl resume account %s", id, shellWord(id)))
+			warnings = append(warnings, textfile.Errorf("the name %s is still paused, so its messages are not sent. End the pause with: smppctl resume account %s", id, wording.ShellWord(id)))
 		case p.Kind == policy.PausePrefix && owner == id:
-			warnings = append(warnings, textfile.Errorf("the name %s still has a paused prefix. End the pause with: smppctl resume prefix %s", id, shellWord(p.Name)))
+			warnings = append(warnings, textfile.Errorf("the name %s still has a paused prefix. End the pause with: smppctl resume prefix %s", id, wording.ShellWord(p.Name)))
 		}
 	}
 	return warnings
@@ -156,21 +155,11 @@ func (s *Service) leftoverLists(id string) (warnings []error, err error) {
 		return nil, err
 	}
 	if optOuts > 0 {
-		warnings = append(warnings, textfile.Errorf("the name %s still has opt-outs (%d). End one with: smppctl optout remove PHONE --account %s", id, optOuts, shellWord(id)))
+		warnings = append(warnings, textfile.Errorf("the name %s still has opt-outs (%d). End one with: smppctl optout remove PHONE --account %s", id, optOuts, wording.ShellWord(id)))
 	}
 	dead, _, err := deadnumbers.List(s.Store, id, "", 1, s.Cluster.Now())
 	if len(dead) > 0 {
-		warnings = append(warnings, textfile.Errorf("the name %s still has dead numbers. End one with: smppctl dead-numbers remove PHONE --account %s", id, shellWord(id)))
+		warnings = append(warnings, textfile.Errorf("the name %s still has dead numbers. End one with: smppctl dead-numbers remove PHONE --account %s", id, wording.ShellWord(id)))
 	}
 	return warnings, err
-}
-
-var plainWord = regexp.MustCompile(`^[\w.:+@/=-]+$`)
-
-// shellWord quotes a name for a command that the operator may copy.
-func shellWord(name string) string {
-	if plainWord.MatchString(name) {
-		return name
-	}
-	return fmt.Sprintf("'%s'", strings.ReplaceAll(name, "'", `'\''`))
 }
