@@ -11,6 +11,7 @@ import (
 
 	"smppbridge/cmd/internal/onboard/drafts"
 	"smppbridge/cmd/internal/spreadsheet"
+	"smppbridge/smpp"
 )
 
 func TestNavigationLeadsToMovingASystem(t *testing.T) {
@@ -45,18 +46,50 @@ func TestSwitchingNeedsTextsThatTheTemplatesWereNotMadeFor(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
 	c := userAt(t, s.httpAddr.String())
+	c.upload(303, "血库通知：配血完成。")
+	c.browse(200, textsPath).shows("no text would be sent", "!none left", "!<small>done")
 	c.upload(303, codeText+"\n"+shippedText(0))
 	c.browse(200, textsPath).submit(303, "Check now")
 	page := c.browse(200, textsPath)
 	page.shows("Not ready to switch: 50.0%", `data-standing="sent"`, `data-standing="to_add"`)
 	page.submit(200, "Add this template")
-	c.browse(200, textsPath).shows(`data-next="check"`, "!You can switch")
+	c.browse(200, textsPath).shows(`data-next="check"`, "go on to step 5", "!You can switch")
 
 	c.upload(303, shippedText(1))
 	c.expect(200, `POST /v1/accounts/otp/settings {"settings":{"dedupe":"60s"}}`)
 	c.browse(200, textsPath).shows("You can switch")
 	c.browse(303, "/pause", "kind", "account", "name", "otp")
 	c.browse(200, textsPath).shows("is paused", "!You can switch")
+}
+
+func TestOnlyNotesAboutLostTextsAreDoubts(t *testing.T) {
+	t.Parallel()
+	s := startSystem(t)
+	c := userAt(t, s.httpAddr.String())
+	const header = "手机,内容,总条数,分段序号\n"
+	clean := "三月\n" + header + strings.Repeat(phone+","+codeText+",1,1\n", 50) + header +
+		phone + ",您的验证码是471153，,2,1\n" + phone + ",5分钟内有效，请勿泄露。,2,2\n,,,\n"
+	c.upload(303, clean+"合计,51条,,\n")
+	c.browse(200, textsPath).submit(303, "Check now")
+	c.browse(200, textsPath).shows("You can switch", "skipped titles", "skipped rows of totals", "joined parts", `!id="doubts"`)
+	for row, note := range map[string]string{",半条,2,1": "other parts are missing", ",NULL,1,1": "empty texts"} {
+		c.upload(303, clean+phone+row+"\n")
+		c.browse(200, textsPath).shows("!You can switch", "While reading the file: skipped", note)
+	}
+}
+
+func TestRefusedTextsCastDoubtOnTheUpload(t *testing.T) {
+	t.Parallel()
+	s := startSystem(t)
+	c := userAt(t, s.httpAddr.String())
+	s.bind("otp", smpp.Transmitter).submit(phone, "血库通知：配血完成。")
+	c.upload(303, codeText)
+	c.browse(303, textsPath+"/check", "", "")
+	s.eventually("the refusal is named", func() bool {
+		return strings.Contains(c.browse(200, textsPath).html, "refused for want of a template: 1")
+	})
+	c.browse(200, textsPath).shows("!You can switch", textsPath+"?from=sample")
+	c.browse(200, textsPath+"?from=sample").shows(`!id="doubts"`)
 }
 
 func TestDownloadsOfMovingASystem(t *testing.T) {

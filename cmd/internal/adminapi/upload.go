@@ -34,6 +34,7 @@ type Upload struct {
 	Column       int      `json:"column,omitempty"` // counted from 1
 	Header       []string `json:"header,omitempty"` // the names of all columns
 	Notes        []string `json:"notes,omitempty"`  // what was joined or skipped, in the caller's language
+	Doubts       []string `json:"doubts,omitempty"` // those of the notes that can mean missing or wrong texts
 
 	Edits []DraftEdit `json:"edits,omitempty"` // of the drafts for these texts
 

@@ -82,6 +82,14 @@ func (s Summary) Notes(words *wording.Language) (lines []string) {
 	return lines
 }
 
+// Doubts is like Notes, without the routine that loses no text.
+func (s Summary) Doubts(words *wording.Language) []string {
+	s.Joined, s.Skipped = 0, maps.Clone(s.Skipped)
+	delete(s.Skipped, SkipTitle)
+	delete(s.Skipped, SkipTotal)
+	return s.Notes(words)
+}
+
 // UnreadSheets returns the sheets that were not read, and may have texts.
 func (s Summary) UnreadSheets() []string {
 	return slices.DeleteFunc(slices.Clone(s.Sheets), func(name string) bool {

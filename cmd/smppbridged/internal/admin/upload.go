@@ -90,6 +90,9 @@ func (s *Server) describeUpload(r request, withTexts bool) (out adminapi.Upload,
 	for _, note := range read.Notes(wording.FromContext(r.Context())) {
 		out.Notes = append(out.Notes, strings.TrimSpace(note))
 	}
+	for _, note := range read.Doubts(wording.FromContext(r.Context())) {
+		out.Doubts = append(out.Doubts, strings.TrimSpace(note))
+	}
 	if out.Edits, err = s.Uploads.Edits(record); err != nil {
 		return out, err
 	}

@@ -56,6 +56,11 @@ type nextAction struct {
 	URL   string // "" if the action is a form, or needs another user
 }
 
+// IsOptional reports whether the action can stay for ever, because only a person knows when it is done.
+func (a nextAction) IsOptional() bool {
+	return slices.Contains([]string{"check", "unsure", "left", "changed"}, a.Name)
+}
+
 func (v *textsView) readCircumstances(r *request) (c circumstances) {
 	aboutFile := func(text string) { c.Doubts = append(c.Doubts, doubt{text, "#upload"}) }
 	if u := v.Upload; u.Shown {
@@ -65,8 +70,13 @@ func (v *textsView) readCircumstances(r *request) (c circumstances) {
 		if u.Masked > 0 {
 			aboutFile(r.t("move.doubt.masked", u.Masked))
 		}
-		if len(u.Notes) > 0 {
-			c.Doubts = append(c.Doubts, doubt{Text: r.t("move.doubt.notes", strings.Join(u.Notes, r.t("move.doubt.and")))})
+		if len(u.Doubts) > 0 {
+			c.Doubts = append(c.Doubts, doubt{Text: r.t("move.doubt.notes", strings.Join(u.Doubts, r.t("move.doubt.and")))})
+		}
+		for _, g := range r.recentRefusals(v.Account).Groups {
+			if g.Reason == "no_template" {
+				c.Doubts = append(c.Doubts, doubt{r.t("move.doubt.refused", g.Count), refusedTextsURL(v.Account)})
+			}
 		}
 		c.Checked = v.hadTemplatesAtUpload(r)
 	}
@@ -136,10 +146,13 @@ func (v *answerView) unsent() int {
 	return v.Texts - v.Counts[missing.Sent] - v.Counts[missing.Fallback] - v.Counts[missing.Unsure]
 }
 
-// nextAction chooses the first case that applies. Kept texts come first, because people wait for them.
-// "switch" comes last: it needs every text to arrive unchanged, and no doubt about that.
+// nextAction chooses the first case that applies. Kept texts come early, because people wait for them.
+// Adding templates offers them too. "switch" comes last: it needs every text to arrive unchanged, and no
+// doubt about that.
 func (v *textsView) nextAction(c circumstances) nextAction {
 	switch {
+	case len(v.Batch.Groups) > 0:
+		return nextAction{Name: "add_all", Step: stepAdd, Count: len(v.Batch.Groups)}
 	case c.Sendable > 0:
 		return nextAction{"kept", stepSwitch, c.Sendable, v.Keep.URL}
 	case v.Texts > 0:
@@ -152,9 +165,6 @@ func (v *textsView) nextAction(c circumstances) nextAction {
 	default:
 		return nextAction{Name: "upload", Step: stepUpload}
 	}
-	if n := len(v.Batch.Groups); n > 0 {
-		return nextAction{Name: "add_all", Step: stepAdd, Count: n}
-	}
 	for _, work := range []struct {
 		name string
 		step int
@@ -163,7 +173,7 @@ func (v *textsView) nextAction(c circumstances) nextAction {
 		{"add", stepAdd, v.rowsIn(toAdd)},
 		{"correct", stepFile, v.rowsIn(toCorrect)},
 		{"file", stepFile, v.rowsIn(toFile)},
-		{"cure", stepAdd, v.rowsIn(isBlocked, isUnsure)},
+		{"cure", stepAdd, v.rowsIn(isBlocked)},
 	} {
 		if len(work.rows) > 0 {
 			return nextAction{work.name, work.step, len(work.rows), "#" + work.rows[0].ID}
@@ -174,6 +184,8 @@ func (v *textsView) nextAction(c circumstances) nextAction {
 		return nextAction{Name: "wait", Step: stepFile, Count: len(waiting)}
 	case v.Upload.Shown && !c.Checked:
 		return nextAction{Name: "check", Step: stepCheck, URL: "#upload"}
+	case v.Counts[missing.Unsure] > 0:
+		return nextAction{"unsure", stepSwitch, v.Counts[missing.Unsure], v.firstRow(isUnsure)}
 	case v.unsent() > 0 && v.Counts[missing.Impossible] == 0 && len(v.Left) > 0:
 		return nextAction{"left", stepSwitch, v.unsent(), "#rest"}
 	case v.unsent() > 0:
@@ -248,7 +260,7 @@ func (v *textsView) steps(r *request, c circumstances, next nextAction) []moveSt
 	if upload.URL, steps[4].URL = "#upload", "#switch"; v.Texts == 0 {
 		return steps
 	}
-	file.URL, add.URL, check.URL = v.firstRow(toCorrect, toFile, inAudit), v.firstRow(toAdd, isBlocked, isUnsure), "#upload"
+	file.URL, add.URL, check.URL = v.firstRow(toCorrect, toFile, inAudit), v.firstRow(toAdd, isBlocked), "#upload"
 
 	upload.State, upload.Status = stateFine, r.t("move.step.texts", v.Texts)
 	if v.ShowsSample {
@@ -262,10 +274,10 @@ func (v *textsView) steps(r *request, c circumstances, next nextAction) []moveSt
 		file.Status = r.t("move.step.unfiled", unfiled)
 	case waiting > 0:
 		file.State, file.Status = stateWaits, r.t("move.step.in_audit", waiting)
-	default:
+	case v.unsent() < v.Texts: // Otherwise nothing is done, although nothing is left to do.
 		file.State, file.Status = stateFine, r.t("move.step.none_left")
 	}
-	switch ready, stuck := len(v.rowsIn(toAdd)), len(v.rowsIn(isBlocked, isUnsure)); {
+	switch ready, stuck := len(v.rowsIn(toAdd)), len(v.rowsIn(isBlocked)); {
 	case ready > 0:
 		add.Status = r.t("move.step.ready", ready)
 	case stuck > 0:

@@ -22,15 +22,15 @@ func TestEachStateOfMovingASystem(t *testing.T) {
 		next, answer string
 		cause        func(*textsView)
 	}{
-		{"kept", "lack no template", func(v *textsView) { v.Sendable = 1 }},
 		{"add_all", "Not ready", func(v *textsView) { texts(v, missing.Waiting, toAdd); v.Batch.Groups = []*missing.Group{{}} }},
+		{"kept", "lack no template", func(v *textsView) { v.Sendable = 1 }},
 		{"add", "Not ready", func(v *textsView) { texts(v, missing.Waiting, toAdd) }},
 		{"correct", "Not ready", func(v *textsView) { texts(v, missing.Waiting, toCorrect) }},
 		{"file", "Not ready", func(v *textsView) { texts(v, missing.Waiting, toFile) }},
 		{"cure", "Not ready", func(v *textsView) { texts(v, missing.Blocked, isBlocked) }},
-		{"cure", "may refuse", func(v *textsView) { texts(v, missing.Unsure, isUnsure) }},
 		{"wait", "Not ready", func(v *textsView) { texts(v, missing.Waiting, inAudit) }},
 		{"check", "lack no template", func(v *textsView) { v.Checked = false }},
+		{"unsure", "may refuse", func(v *textsView) { texts(v, missing.Unsure, isUnsure) }},
 		{"left", "1 text would not", func(v *textsView) { texts(v, missing.Rare) }},
 		{"left", "1 text would not", func(v *textsView) { texts(v, missing.Impossible, isImpossible) }},
 		{"watch", "collected texts", func(v *textsView) { v.ShowsSample = true }},
@@ -56,7 +56,11 @@ func TestEachStateOfMovingASystem(t *testing.T) {
 			if isLossy := v.Counts[missing.Sent] < v.Texts || v.Changed > 0; isLossy && p.Verdict.State == stateFine {
 				t.Errorf("%s and %s: the answer %q is green", first.next, second.next, answer)
 			}
-			if words := answer + p.Verdict.Detail + english.Text("move.next."+p.Next.Name); strings.Contains(words, "move.") {
+			words := answer + p.Verdict.Detail + english.Text("move.next."+p.Next.Name)
+			if p.Next.IsOptional() {
+				words += english.Text("move.next." + p.Next.Name + ".skip")
+			}
+			if strings.Contains(words, "move.") {
 				t.Errorf("a key has no words: %s", words)
 			}
 		}
