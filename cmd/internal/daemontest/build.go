@@ -37,7 +37,7 @@ func build(name string) (string, error) {
 	}
 	root := strings.TrimSpace(string(out))
 	// "go test" reuses a result until a file changes that the test process itself has seen.
-	for _, dir := range []string{"bridge", "cluster", "cmd", "configs", "internal", "smpp", "store"} {
+	for _, dir := range []string{"bridge", "cluster", "cmd", "configs", "smpp", "store"} {
 		if err := filepath.WalkDir(filepath.Join(root, dir), func(_ string, _ fs.DirEntry, err error) error { return err }); err != nil {
 			return "", err
 		}
