@@ -9,6 +9,7 @@ template.well: ["This template has no known problem", "此模板未发现问题"
 template.delivered: ["{1}: {2} delivered.", "{1}：送达率 {2}。"]
 template.unknown: ["The policy has no template “{1}”.", "策略中没有模板“{1}”。"]
 template.unapproved: ["not approved", "未通过审核"]
+template.lacks_variable: ["lacks a variable of the approved text", "缺少已审核内容中的变量"]
 template.today: ["Share delivered, today", "今日送达率"]
 template.band: ["grey: usual in the last 7 days", "灰色：近 7 天的正常范围"]
 template.unused: ["No message is recorded for today.", "今日没有短信记录。"]

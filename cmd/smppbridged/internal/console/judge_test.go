@@ -1,7 +1,9 @@
 package console
 
 import (
+	"fmt"
 	"maps"
+	"net/http"
 	"strings"
 	"testing"
 
@@ -57,6 +59,13 @@ func TestVerdictsOfTheOtherPages(t *testing.T) {
 	paused := problemsNamed("Braked")
 	paused.Problems[0].Kind, paused.Problems[0].Object = adminapi.KindRoute, "r"
 	answering := func(path, answer string) site { return site{answers: map[string]string{path: answer}} }
+	approved := func(text string) string {
+		return `{"accounts":[{"templates":[{"code":"T","state":"passed","text":"` + text + `"}]}]}`
+	}
+	ended := func(delivered, failed int64) string {
+		sums := journal.Sums{Accepted: delivered + failed, Ended: delivered + failed, Delivered: delivered, Failed: failed}
+		return encoded(t, journal.Counts{Total: sums, Groups: []journal.Group{{Sums: sums}}})
+	}
 	for name, tt := range map[string]struct {
 		site site
 		path string
@@ -71,8 +80,54 @@ func TestVerdictsOfTheOtherPages(t *testing.T) {
 		"no template":           {answering("/v1/templates", `{}`), "/templates", []string{`"verdict dim"`}},
 		"a new pause, the list": {answering("/v1/brakes", `{"brakes":[{"kind":"template","name":"T"}]}`), "/templates", []string{`"verdict warn"`, `href="/templates/T"`}},
 		"a new pause":           {answering("/v1/brakes", `{"brakes":[{"kind":"template","name":"T"}]}`), "/templates/T", []string{`"verdict warn"`, "paused"}},
+
+		"unknown pauses, the list": {answering("/v1/brakes", `?`), "/templates", []string{`"verdict dim"`}},
+		"unknown pauses":           {answering("/v1/brakes", `?`), "/templates/T", []string{`"verdict dim"`}},
+		"an unknown trial":         {answering("/v1/policy/trial", `?`), "/policy", []string{`"verdict dim"`}},
+		"nothing delivered":        {answering("/v1/messages/count", ended(0, 4)), "/templates/T", []string{`"verdict dim"`, "0.0% delivered"}},
+		"one delivered":            {answering("/v1/messages/count", ended(1, 3)), "/templates/T", []string{`"verdict ok"`, "25.0% delivered"}},
+		"a lacking variable":       {answering("/v1/catalog", approved("${a}")), "/templates/T", []string{`"verdict warn"`, "lacks a variable"}},
+		"the same, the list":       {answering("/v1/catalog", approved("${a}")), "/templates", []string{`"verdict warn"`, `href="/templates/T"`}},
+		"only other words":         {answering("/v1/catalog", approved("a")), "/templates/T", []string{`"verdict ok"`}},
 	} {
 		wantTexts(t, name, tt.site.verdictOf(t, tt.path), tt.want...)
+	}
+}
+
+func TestOnlyACompleteResendIsGreen(t *testing.T) {
+	for answer, want := range map[string]state{
+		`{"count":2}`:                         stateFine,
+		`{"count":0}`:                         stateWaits,
+		`{"count":0,"skipped":{"resent":2}}`:  stateWaits,
+		`{"count":1,"skipped":{"no_text":1}}`: stateWaits,
+		`{"count":1,"left":{"budget":1}}`:     stateNeedsYou,
+		`{"count":0,"left":{"budget":2}}`:     stateNeedsYou,
+		`{"count":2,"missing":[{}]}`:          stateWaits,
+		`{"count":2,"behind_seconds":90}`:     stateWaits,
+	} {
+		for i, serve := range []func(*request) error{resendMessages, redeliverReceipts, resendForTemplate} {
+			r, out := requestWith(t, "count=2&confirm=2&ended_by=2026-01-05T00:00:00Z", nil, http.StatusOK)
+			r.console.cfg.API = http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, answer) })
+			if err := serve(r); err != nil {
+				t.Fatal(err)
+			}
+			wantTexts(t, fmt.Sprint("form ", i, " after ", answer), verdictHeader.FindString(out.Body.String()), `"verdict `+string(want))
+		}
+	}
+}
+
+func TestAChangeIsInForceOnlyWhenAllNodesConfirm(t *testing.T) {
+	for answer, want := range map[string][]string{
+		adminapi.PolicyInForce: {`"verdict ok"`, "version 2 is in force"},
+		"not reached":          {`"verdict dim"`, "have not confirmed", "!version 2 is in force"},
+	} {
+		var v doneView
+		v.Version, v.Diff, v.Nodes = 2, "+a", map[string]string{"n2": answer}
+		r, out := requestWith(t, "", nil, http.StatusOK)
+		if err := r.showDone(v); err != nil {
+			t.Fatal(err)
+		}
+		wantTexts(t, answer, out.Body.String(), want...)
 	}
 }
 

@@ -80,7 +80,7 @@ func sendAgain(r *request, action string) error {
 	if err != nil {
 		return err
 	}
-	v := againView{Verdict: verdict{State: stateFine, IsTitle: true}, Back: messagesURL(f)}
+	v := againView{Verdict: verdict{IsTitle: true}, Back: messagesURL(f)}
 	if endedBy, notCounted := time.Parse(time.RFC3339Nano, r.PostFormValue("ended_by")); notCounted != nil {
 		err = v.offer(r, action, f)
 	} else {
@@ -110,8 +110,20 @@ func (v *againView) perform(r *request, action string, req adminapi.AgainRequest
 		}
 	}
 	done, err := againOperation(action).Call(r.Context(), changing{r}, req, nil)
-	v.Verdict.Sentence, v.Notes = r.t("again."+action+".done", done.Count), againNotes(r, done)
+	v.Verdict.State, v.Verdict.Sentence, v.Notes = againState(done), r.t("again."+action+".done", done.Count), againNotes(r, done)
 	return err
+}
+
+// againState is fine only if all that the user selected is sent again. What a limit has left can
+// still be sent, so it needs the user.
+func againState(done adminapi.Again) state {
+	switch {
+	case len(done.Left) > 0:
+		return stateNeedsYou
+	case done.Count == 0 || len(done.Skipped) > 0 || len(done.Missing) > 0 || done.Behind > 0:
+		return stateWaits
+	}
+	return stateFine
 }
 
 // skipReason explains why a message or a receipt is not sent again.

@@ -81,6 +81,9 @@ func (v *policyView) judge(r *request, own problemList) {
 	}
 	inForce := verdict{State: stateFine, Sentence: r.t("policy.in_force", v.Current.Version)}
 	inForce.Detail = r.t("policy.applied", r.words.Author(v.Current.By), wording.FormatDateTime(v.Current.At))
+	if v.TrialError != nil { // The version may be in force for one account only.
+		inForce.State = stateWaits
+	}
 	v.Verdict, v.Problems = r.judge(own, inForce)
 }
 

@@ -60,7 +60,7 @@ func templatesPage(r *request) error {
 	}
 	for _, t := range list.Templates {
 		own := approvals[t.Code]
-		v.Rows = append(v.Rows, &rankedRow{Name: t.Code, Text: t.Text, Title: templateName(own), Status: templateStatus(pauses[t.Code], own)})
+		v.Rows = append(v.Rows, &rankedRow{Name: t.Code, Text: t.Text, Title: templateName(own), Status: templateStatus(t, pauses[t.Code], own)})
 	}
 	v.rank(r, adminapi.KindTemplate, r.lastHour(journal.Filter{}), v.Problems.plain(), maxRankedRows)
 	v.Verdict, v.Problems = r.judge(v.Problems, v.answer(r))
@@ -79,6 +79,8 @@ func (v *templatesView) answer(r *request) verdict {
 		return answer
 	case v.Total == 0:
 		return verdict{State: stateWaits, Sentence: r.t("templates.none")}
+	case v.PauseError != nil:
+		return verdict{State: stateWaits, Sentence: r.t("templates.well", v.Total)}
 	}
 	return verdict{State: stateFine, Sentence: r.t("templates.well", v.Total)}
 }
@@ -134,16 +136,20 @@ func templateName(approvals []templateApproval) (name string) {
 }
 
 // templateStatus returns "" if the template can be used. Otherwise it returns the translation
-// key for "paused" or for "not approved".
-func templateStatus(pause *policy.Pause, approvals []templateApproval) (status string) {
+// key of the reason.
+func templateStatus(t adminapi.Template, pause *policy.Pause, approvals []templateApproval) (status string) {
 	if pause != nil {
 		return "pause.state"
 	}
 	for _, a := range approvals {
-		if a.State.Passed() {
+		switch {
+		case !a.State.Passed():
+			status = cmp.Or(status, "template.unapproved")
+		case len(missing.Dropped(a.Text, t.Text)) > 0: // The API refuses a call without that variable.
+			status = "template.lacks_variable"
+		default:
 			return ""
 		}
-		status = "template.unapproved"
 	}
 	return status
 }
@@ -226,12 +232,17 @@ func templatePage(r *request) error {
 
 // answer returns the verdict for the time without a problem.
 func (v *templateView) answer(r *request) verdict {
-	if status := templateStatus(v.Paused, v.Approvals); status != "" {
+	if status := templateStatus(v.Template, v.Paused, v.Approvals); status != "" {
 		return verdict{State: stateNeedsYou, Sentence: r.t("messages.because", v.Code, r.t(status))}
 	}
 	answer := verdict{State: stateFine, Sentence: r.t("template.well")}
-	if v.Traffic.Results() > 0 {
+	hasResults := v.Traffic.Results() > 0
+	if hasResults {
 		answer.Detail = r.t("template.delivered", v.Traffic.Period.Title, deliveredShare(v.Traffic.Sums))
+	}
+	// A few failures raise no problem, but without a delivery nothing shows that the template works.
+	if v.PauseError != nil || hasResults && v.Traffic.Sums.Delivered == 0 {
+		answer.State = stateWaits
 	}
 	return answer
 }

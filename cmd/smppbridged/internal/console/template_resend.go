@@ -63,7 +63,7 @@ func resendForTemplate(r *request) error {
 		return err
 	}
 	v := newTemplateResendView(r, q.Filter, answer, "template.resend.done")
-	v.Verdict.State = stateFine
+	v.Verdict.State = againState(answer)
 	return r.render(page{Template: "template_resend.html", Title: v.Verdict.Sentence, View: v})
 }
 
