@@ -86,5 +86,5 @@ func TestConsoleShowsAnAccountWithAnUploadAsMoving(t *testing.T) {
 	s.verdictShows(viewer, "/accounts/otp", "A system is moving")
 	want(t, "uploads that a limited user sees", other.expect(200, "GET /v1/uploads").field("accounts"), "[]")
 	s.root.expect(200, "DELETE /v1/accounts/otp/upload")
-	s.verdictShows(viewer, "/accounts/otp", "No message has arrived")
+	s.verdictShows(viewer, "/accounts/otp", "No message was accepted in the last 7")
 }

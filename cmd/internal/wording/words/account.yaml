@@ -13,7 +13,7 @@ account.is_dry: ["This is a dry run, so no SMS is sent", "该账号处于试运�
 account.is_dry.how: ["To send real messages, remove the account's dry_run from the policy.", "如需正式发送，请在策略中删除该账号的 dry_run。"]
 account.is_moving: ["A system is moving to this account", "正在向该账号迁移旧系统"]
 account.is_moving.how: ["Its old texts are uploaded. When it has switched, delete the upload.", "历史短信已上传。切换完成后，请删除上传的短信。"]
-account.idle: ["No message has arrived in the last {1} days", "最近 {1} 天没有收到短信"]
+account.idle: ["No message was accepted in the last {1} days", "最近 {1} 天没有受理短信"]
 account.menu.setup: ["Set up", "接入"]
 account.menu.inspect: ["Investigate", "排查"]
 account.menu.stop: ["Stop", "停止发送"]
