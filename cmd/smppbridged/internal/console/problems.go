@@ -40,6 +40,10 @@ func (p problemRow) State() state {
 	return stateNeedsYou
 }
 
+// yields reports whether all other trouble comes first. A throttled client repeats its submits, and
+// those that it cannot repeat are among the lost refusals.
+func (p problemRow) yields() bool { return p.Alert.Cure == alerts.SeeLimits }
+
 // problems returns the problems of the cluster. A failed query only sets problemList.Failed, so
 // the rest of the page can still be shown.
 func (r *request) problems() problemList {
@@ -48,12 +52,18 @@ func (r *request) problems() problemList {
 		return problemList{Failed: true}
 	}
 	var list problemList
+	var last []problemRow
 	for _, p := range answer.Problems {
 		if alerts.Of(p.Name).Effect == alerts.NodeSilent {
 			answer.Unanswered = slices.DeleteFunc(answer.Unanswered, func(node string) bool { return node == p.Object })
 		}
-		list.Rows = append(list.Rows, r.problemRow(p))
+		if row := r.problemRow(p); row.yields() {
+			last = append(last, row)
+		} else {
+			list.Rows = append(list.Rows, row)
+		}
 	}
+	list.Rows = append(list.Rows, last...)
 	for _, p := range answer.Recovered[:min(len(answer.Recovered), maxShownProblems)] {
 		list.Recovered = append(list.Recovered, r.problemRow(p))
 	}

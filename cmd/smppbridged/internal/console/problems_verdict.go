@@ -36,17 +36,18 @@ func (t trouble) worst(r *request) (v verdict, rest problemList) {
 	for i := range rest.Rows {
 		rest.Rows[i] = t.refine(r, rest.Rows[i])
 	}
-	refusal, named := t.refusalRow(r, rest.Rows)
-	if len(rest.Rows) == 0 && !named {
+	if refusal, named := t.refusalRow(r, rest.Rows); named {
+		at := 0
+		if len(rest.Rows) > 0 && !rest.Rows[0].yields() {
+			at = 1
+		}
+		rest.Rows = slices.Insert(rest.Rows, at, refusal)
+	}
+	if len(rest.Rows) == 0 {
 		return v, rest
 	}
-	first := refusal
-	if len(rest.Rows) > 0 {
-		first, rest.Rows = rest.Rows[0], rest.Rows[1:]
-		if named {
-			rest.Rows = slices.Insert(rest.Rows, 0, refusal)
-		}
-	}
+	first := rest.Rows[0]
+	rest.Rows = rest.Rows[1:]
 	v = verdict{State: first.State(), Sentence: first.Sentence, Detail: first.NextStep}
 	r.leadTo(&v, first.Cure.link)
 	if !first.Here && first.URL != first.Cure.URL {
