@@ -67,6 +67,9 @@ func TestInvalidDuplicateAndExistingDraftsAreNotFiled(t *testing.T) {
 	if calls := r.sim.Counters().Calls[create]; len(calls) != 1 {
 		t.Errorf("result codes of CreateSmsTemplate = %v, want only OK", calls)
 	}
+	if out := r.out.String(); strings.Contains(out, "To agree to drafts") {
+		t.Errorf("all drafts are agreed, but the output asks to agree:\n%s", out)
+	}
 }
 
 func TestQuotaAndIntervalHoldAcrossRuns(t *testing.T) {
@@ -81,6 +84,9 @@ func TestQuotaAndIntervalHoldAcrossRuns(t *testing.T) {
 	r.want(3, "in_audit,in_audit,in_audit")
 	if calls := r.sim.Counters().Calls[create]; len(calls) != 1 {
 		t.Errorf("result codes of CreateSmsTemplate = %v, want only OK", calls)
+	}
+	if out := r.out.String(); strings.Contains(out, "To agree to drafts") {
+		t.Errorf("all drafts are agreed, but the output asks to agree:\n%s", out)
 	}
 }
 

@@ -35,10 +35,12 @@ func (f *Filer) Templates(ctx context.Context, file *drafts.File) error {
 		return err
 	}
 	steps := f.plan(&file.Content, account)
-	if len(steps) == 0 {
+	if len(steps) > 0 {
+		if f.printSchedule(&file.Content, len(steps)); !f.Confirm() {
+			return errNotConfirmed
+		}
+	} else if !slices.ContainsFunc(file.Drafts, (*drafts.Draft).AwaitsFiling) { // Otherwise the plan has said why.
 		f.say("No agreed draft is ready for filing. To agree to drafts, run `smppctl template review %s`.", f.Drafts)
-	} else if f.printSchedule(&file.Content, len(steps)); !f.Confirm() {
-		return errNotConfirmed
 	}
 	postponed, err := f.fileAll(ctx, file, steps)
 	if err == nil && len(steps) > 0 && slices.ContainsFunc(file.Drafts, unanswered) {
