@@ -39,7 +39,7 @@ func BenchmarkAccept(b *testing.B) {
 func startPausedNode(b *testing.B) *node {
 	const anyPort = "127.0.0.1:0"
 	log := slog.New(slog.DiscardHandler)
-	sim, err := startSimulator(b.Context(), anyPort, log)
+	sim, err := startSimulator(b.Context(), anyPort, false, log)
 	benchMust(b, err)
 	b.Cleanup(sim.stop)
 	opts, err := devOptions(devFlags{smpp: anyPort, cmpp: anyPort, http: anyPort, callback: anyPort, cluster: anyPort, data: b.TempDir(), paused: true}, sim.addr)

@@ -29,6 +29,7 @@ func TestNavigationLeadsToMovingASystem(t *testing.T) {
 		}
 	}
 	c.browse(303, "/move").leadsTo(textsPath)
+	c.browse(200, textsPath).shows("/accounts/new/form")
 	c.browse(200, "/move?name=").shows(textsPath, "/accounts/new/form")
 
 	viewer, operator := s.addStaff()
@@ -47,7 +48,7 @@ func TestSwitchingNeedsTextsThatTheTemplatesWereNotMadeFor(t *testing.T) {
 	s := startSystem(t)
 	c := userAt(t, s.httpAddr.String())
 	c.upload(303, "血库通知：配血完成。")
-	c.browse(200, textsPath).shows("no text would be sent", "!none left", "!<small>done")
+	c.browse(200, textsPath).shows("no text would be sent", "!none left", "!<small>uploaded again")
 	c.upload(303, codeText+"\n"+shippedText(0))
 	c.browse(200, textsPath).submit(303, "Check now")
 	page := c.browse(200, textsPath)
@@ -90,6 +91,19 @@ func TestRefusedTextsCastDoubtOnTheUpload(t *testing.T) {
 	})
 	c.browse(200, textsPath).shows("!You can switch", textsPath+"?from=sample")
 	c.browse(200, textsPath+"?from=sample").shows(`!id="doubts"`)
+}
+
+func TestFallbackTextsCountAsSentButAreNotGreen(t *testing.T) {
+	t.Parallel()
+	s := startSystem(t)
+	c := userAt(t, s.httpAddr.String())
+	c.expect(200, `POST /v1/accounts/otp/settings {"settings":{"templates":"SMS_100000003"}}`)
+	c.upload(303, "血库通知：配血完成。")
+	c.browse(200, textsPath).shows("only by the fallback template", "By their own template", "!Would be sent", `<rect class="warn"`)
+
+	c.expect(200, `POST /v1/accounts/otp/settings {"settings":{"fallback_template":"SMS_100000003"}}`)
+	c.upload(303, "血库通知：配血完成。\n"+codeText)
+	c.browse(200, textsPath).shows("Not ready to switch: 50.0%", "With them, 2 of these texts")
 }
 
 func TestDownloadsOfMovingASystem(t *testing.T) {

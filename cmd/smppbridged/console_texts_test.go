@@ -52,7 +52,7 @@ func TestConsoleAddsATemplateForRefusedTexts(t *testing.T) {
 	operator.browse(200, page).shows("only an admin can see", "!设备")
 	operator.browse(200, "/audit?since=1h").shows("Download unmatched texts", "Fetch the templates")
 	operator.browse(200, page).submit(200, "End collecting")
-	operator.browse(200, page).shows("keeps no sample")
+	operator.browse(200, page).shows("If you collect a sample")
 }
 
 func TestConsoleAddsTheClientsWordingAndASignature(t *testing.T) {
@@ -64,7 +64,7 @@ func TestConsoleAddsTheClientsWordingAndASignature(t *testing.T) {
 		"client_text", "${name}您好：\r\n订单${order}已寄出").shows("version 3 is in force", `您好：\n订单`, "approved_text")
 	s.bind("otp", smpp.Transmitter).mustSubmit(phone, "【速通银行】王伟您好：\n订单A1已寄出")
 	wantSMS(s, 1)
-	c.browse(200, "/templates/SMS_100000002").shows("The client writes", "已寄出", "The phone gets", "已发货")
+	c.browse(200, "/templates/SMS_100000002").shows("The system writes", "已寄出", "The phone gets", "已发货")
 	c.browse(200, "/templates/SMS_100000001").shows("!The phone gets")
 	c.browse(200, "/test", "account", "otp", "template", "SMS_100000002", "phone", phone, "var.name", "王伟", "var.order", "A1").shows("订单A1已寄出", "订单A1已发货")
 }
@@ -85,7 +85,7 @@ func TestConsoleAddsAllHarmlessTemplates(t *testing.T) {
 	stale.shows("2 of these texts would be sent", "支出*,***.**元", "支出****.**元", "mainland China")
 	c.expect(200, `POST /v1/accounts/otp/settings {"settings":{"dedupe":"60s"}}`)
 	c.browse(400, page+"/add-all", "request", "{")
-	stale.submit(409, "Add all 2").submit(200, "Add all 2").shows("2 more templates", "version 4 is in force")
+	stale.submit(409, "Add these 2").submit(200, "Add these 2").shows("2 more templates", "version 4 is in force")
 	c.browse(200, page).shows(`data-count="sent" data-texts="2"`, "1 would arrive changed", "!add-all")
 	for _, text := range texts {
 		esme.mustSubmit(phone, text)

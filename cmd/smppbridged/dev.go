@@ -35,6 +35,7 @@ type devFlags struct {
 	// unless --api was given.
 	apiAnyPort bool
 	paused     bool
+	approve    bool
 	logLevel   string
 }
 
@@ -71,6 +72,7 @@ func newDev() *cobra.Command {
 	fl.StringVar(&f.data, "data", "", "data directory (default: a temporary directory that is removed at exit)")
 	fl.IntVar(&f.node, "node", 0, "number of this node (1 to 9) in a local cluster; node N adds N-1 to each default port; needs --data")
 	fl.BoolVar(&f.paused, "paused", false, "accept and store messages, but send none until \"smppctl resume all\"")
+	fl.BoolVar(&f.approve, "approve", false, "let the simulator approve filed signatures and templates at once, to rehearse moving a system")
 	fl.StringVar(&f.logLevel, "log-level", "warn", "debug, info, warn or error")
 	return cmd
 }
@@ -101,7 +103,7 @@ func dev(ctx context.Context, f devFlags, out, stderr io.Writer) error {
 		return devNode(ctx, f, log, out)
 	}
 	last := lastDevStart(f.data)
-	sim, err := startSimulatorAgain(ctx, f.sim, last.sim, log)
+	sim, err := startSimulatorAgain(ctx, f, last.sim, log)
 	if err != nil {
 		return fmt.Errorf("start simulator: %w", err)
 	}
@@ -179,20 +181,20 @@ type simulator struct {
 
 // startSimulatorAgain reuses the simulator's address of the last run, unless --sim names another one.
 // The user's policy files have this address as their endpoint.
-func startSimulatorAgain(ctx context.Context, listen, last string, log *slog.Logger) (*simulator, error) {
-	if listen == defaultSimAddr && strings.HasPrefix(last, "127.0.0.1:") {
-		sim, err := startSimulator(ctx, last, log)
+func startSimulatorAgain(ctx context.Context, f devFlags, last string, log *slog.Logger) (*simulator, error) {
+	if f.sim == defaultSimAddr && strings.HasPrefix(last, "127.0.0.1:") {
+		sim, err := startSimulator(ctx, last, f.approve, log)
 		if err == nil {
 			return sim, nil
 		}
 		log.Warn("the simulator gets a new address; if you have a policy file, update the endpoint of its route", "err", err)
 	}
-	return startSimulator(ctx, listen, log)
+	return startSimulator(ctx, f.sim, f.approve, log)
 }
 
-func startSimulator(ctx context.Context, listen string, log *slog.Logger) (*simulator, error) {
+func startSimulator(ctx context.Context, listen string, approve bool, log *slog.Logger) (*simulator, error) {
 	cfg := aliyunsim.DevConfig()
-	cfg.Log = log
+	cfg.Log, cfg.Filing.Approve = log, approve
 	// The simulator pushes delivery reports to the node over HTTP. In a load test, the node can
 	// be slow to answer. Use a long timeout, because a failed push is retried only after a
 	// minute.

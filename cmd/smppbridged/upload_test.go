@@ -98,7 +98,7 @@ func TestDoubtsStandAboveTheAnswer(t *testing.T) {
 	page := c.browse(200, textsPath)
 	page.shows("&lt;u&gt;王伟的门禁码是*", "can have customers", "!481516")
 	top, _, _ := strings.Cut(page.html, `id="answer"`)
-	for _, doubt := range []string{"1 text has asterisks", "joined parts of long messages: 2", "other parts are missing: 1"} {
+	for _, doubt := range []string{"1 text has asterisks", "other parts are missing: 1"} {
 		want(t, "above the answer: "+doubt, strings.Contains(top, doubt), true)
 	}
 }

@@ -164,7 +164,7 @@ func TestAdviceMatchesTheMessage(t *testing.T) {
 		{"delivered", bridge.Where{Route: configs.RouteDryRun}, "dry_run", "test mode"},
 		{"failed", bridge.Where{Err: "045"}, "cloud account", "on our side"},
 		{"failed", bridge.Where{Err: "107", Code: "USER_REJECT"}, "provider holds this opt-out", "unsubscribed"},
-		{"failed", bridge.Where{Err: "038"}, "lasts a minute", "a few minutes"},
+		{"failed", bridge.Where{Err: "038"}, "Wait one minute", "a few minutes"},
 		{"failed", bridge.Where{Err: "107", SystemID: "shop"}, "--account shop", "unsubscribed"},
 		{"failed", bridge.Where{Err: "040"}, "last a day", "wait a day"},
 		{"failed", bridge.Where{Ending: uint8(store.EndDeleted)}, "cannot be resent", "We cancelled"},

@@ -48,7 +48,7 @@ var (
 // State returns the colour and the shape of a standing.
 func (s standing) State() state {
 	switch s {
-	case isSent, byFallback:
+	case isSent:
 		return stateFine
 	case toAdd, forAbroad:
 		return stateReady
@@ -76,6 +76,7 @@ type answerView struct {
 // A textShare is a part of the bar below the answer.
 type textShare struct {
 	Standing standing
+	Key      string // of its label
 	Texts    int
 	Percent  float64
 	X, Width float64 // in percent of the bar
@@ -83,7 +84,8 @@ type textShare struct {
 
 type addAllForm struct {
 	Request string  // missing.Batch.Request, in JSON
-	Percent float64 // of the texts that would then be sent
+	Sent    int     // number of texts that would then be sent, also by a fallback template
+	Percent float64 // their share
 	Gainers string  // the other accounts that get templates
 	LeftOut int     // number of offers that have only their own button
 }
@@ -102,6 +104,7 @@ type groupView struct {
 	Wording     string
 	IsOpen      bool
 	Difference  string
+	SignName    string          // for a test of an added template
 	Changed     int             // number of texts that an added template changes
 	Change      *missing.Change // one of them
 	// Each pair has the preselected choice and the other one. Both can be nil.
@@ -159,7 +162,8 @@ func newAnswerView(r *request, account *configs.Account, report missing.Report) 
 		}
 	}
 	for _, added := range report.Added {
-		row := groupView{Group: &missing.Group{Template: added.Template, Texts: added.Texts}, Account: account.SystemID,
+		g := &missing.Group{Template: added.Template, Texts: added.Texts}
+		row := groupView{Group: g, Account: account.SystemID, SignName: added.SignName,
 			Standing: isSent, Wording: added.Template.Approved, Change: added.Change}
 		if row.Changed = report.Reworded[added.Template.Code]; row.Changed > 0 {
 			row.Standing = addedChanged
@@ -173,7 +177,8 @@ func newAnswerView(r *request, account *configs.Account, report missing.Report) 
 		v.Rows[i].ID = "group-" + strconv.Itoa(i+1)
 	}
 	request, _ := json.Marshal(report.Batch.Request) // Encoding strings cannot fail.
-	v.AddAll.Request, v.AddAll.Percent = string(request), v.percent(report.Batch.Sent)
+	v.AddAll.Sent = report.Batch.Sent + report.Counts[missing.Fallback]
+	v.AddAll.Request, v.AddAll.Percent = string(request), v.percent(v.AddAll.Sent)
 	v.Shares, v.Download = v.shares(), newDraftsDownload(account.SystemID, v.Rows)
 	return v
 }
@@ -192,7 +197,11 @@ func (v *answerView) shares() (shares []textShare) {
 	for _, s := range shareOrder {
 		if n := counts[s]; n > 0 || s == isSent {
 			width := 100 * float64(n) / float64(max(v.Texts, 1))
-			shares = append(shares, textShare{s, n, v.percent(n), x, width})
+			key := "move.share." + string(s)
+			if s == isSent && counts[byFallback] > 0 { // Those texts would be sent too.
+				key = "move.share.own"
+			}
+			shares = append(shares, textShare{s, key, n, v.percent(n), x, width})
 			x += width
 		}
 	}

@@ -132,7 +132,32 @@ func (v *textsView) caveats(r *request) (notes []string) {
 	for _, sign := range slices.Sorted(maps.Keys(v.Unconfirmed)) {
 		notes = append(notes, r.t("texts.unconfirmed", v.Unconfirmed[sign], sign))
 	}
+	return append(notes, v.signatureCaveats(r)...)
+}
+
+// signatureCaveats names the signatures that are not ready, because they take much longer than templates.
+func (v *answerView) signatureCaveats(r *request) (notes []string) {
+	names := map[string][]string{}
+	for _, row := range v.Rows {
+		key, s := "move.signature.unregistered", row.Signature
+		if v.lacksSignature(row) {
+			key = "move.signature.unapproved"
+		} else if len(s.Unregistered) == 0 {
+			continue
+		}
+		if name := "【" + s.Name + "】"; !slices.Contains(names[key], name) {
+			names[key] = append(names[key], name)
+		}
+	}
+	for _, key := range slices.Sorted(maps.Keys(names)) {
+		notes = append(notes, r.t(key, r.words.Names(names[key])))
+	}
 	return notes
+}
+
+// lacksSignature reports whether Alibaba Cloud is known not to have approved the signature of a row.
+func (v *answerView) lacksSignature(row groupView) bool {
+	return !v.Listed.IsZero() && row.Signature.Name != "" && !row.Signature.Obtainable()
 }
 
 func newProgress(r *request, v *textsView, c circumstances) progress {
@@ -172,7 +197,8 @@ func (v *textsView) nextAction(c circumstances) nextAction {
 	}{
 		{"add", stepAdd, v.rowsIn(toAdd)},
 		{"correct", stepFile, v.rowsIn(toCorrect)},
-		{"file", stepFile, v.rowsIn(toFile)},
+		{"file", stepFile, slices.DeleteFunc(v.rowsIn(toFile), v.lacksSignature)},
+		{"signature", stepFile, v.rowsIn(toFile)},
 		{"cure", stepAdd, v.rowsIn(isBlocked)},
 	} {
 		if len(work.rows) > 0 {
@@ -274,7 +300,7 @@ func (v *textsView) steps(r *request, c circumstances, next nextAction) []moveSt
 		file.Status = r.t("move.step.unfiled", unfiled)
 	case waiting > 0:
 		file.State, file.Status = stateWaits, r.t("move.step.in_audit", waiting)
-	case v.unsent() < v.Texts: // Otherwise nothing is done, although nothing is left to do.
+	case v.unsent() < v.Texts || len(v.rowsIn(toAdd)) > 0: // Otherwise nothing is done, although nothing is left to do.
 		file.State, file.Status = stateFine, r.t("move.step.none_left")
 	}
 	switch ready, stuck := len(v.rowsIn(toAdd)), len(v.rowsIn(isBlocked)); {

@@ -3,6 +3,7 @@ package console
 import (
 	"strings"
 	"testing"
+	"time"
 
 	"smppbridge/bridge/provider"
 	"smppbridge/cmd/internal/onboard/drafts"
@@ -15,7 +16,7 @@ func TestEachStateOfMovingASystem(t *testing.T) {
 	texts := func(v *textsView, o missing.Outcome, rows ...standing) {
 		v.Texts, v.Counts[o] = v.Texts+1, v.Counts[o]+1
 		for _, s := range rows {
-			v.Rows = append(v.Rows, groupView{Standing: s})
+			v.Rows = append(v.Rows, groupView{Group: new(missing.Group), Standing: s})
 		}
 	}
 	troubles := []struct {
@@ -23,13 +24,17 @@ func TestEachStateOfMovingASystem(t *testing.T) {
 		cause        func(*textsView)
 	}{
 		{"add_all", "Not ready", func(v *textsView) { texts(v, missing.Waiting, toAdd); v.Batch.Groups = []*missing.Group{{}} }},
-		{"kept", "lack no template", func(v *textsView) { v.Sendable = 1 }},
+		{"kept", "have a template", func(v *textsView) { v.Sendable = 1 }},
 		{"add", "Not ready", func(v *textsView) { texts(v, missing.Waiting, toAdd) }},
 		{"correct", "Not ready", func(v *textsView) { texts(v, missing.Waiting, toCorrect) }},
 		{"file", "Not ready", func(v *textsView) { texts(v, missing.Waiting, toFile) }},
+		{"signature", "Not ready", func(v *textsView) {
+			texts(v, missing.Waiting, toFile)
+			v.Listed, v.Rows[len(v.Rows)-1].Signature.Name = time.Now(), "青山医院"
+		}},
 		{"cure", "Not ready", func(v *textsView) { texts(v, missing.Blocked, isBlocked) }},
 		{"wait", "Not ready", func(v *textsView) { texts(v, missing.Waiting, inAudit) }},
-		{"check", "lack no template", func(v *textsView) { v.Checked = false }},
+		{"check", "have a template", func(v *textsView) { v.Checked = false }},
 		{"unsure", "may refuse", func(v *textsView) { texts(v, missing.Unsure, isUnsure) }},
 		{"left", "1 text would not", func(v *textsView) { texts(v, missing.Rare) }},
 		{"left", "1 text would not", func(v *textsView) { texts(v, missing.Impossible, isImpossible) }},
@@ -37,8 +42,8 @@ func TestEachStateOfMovingASystem(t *testing.T) {
 		{"changed", "arrive changed", func(v *textsView) { v.Changed = 1 }},
 		{"decide", "fallback", func(v *textsView) { texts(v, missing.Fallback) }},
 		{"decide", "checked texts", func(v *textsView) { v.Estimated = true }},
-		{"decide", "lack no template", func(v *textsView) { v.Doubts = []doubt{{}} }},
-		{"decide", "lack no template", func(v *textsView) { v.Caveats = []string{""} }},
+		{"decide", "have a template", func(v *textsView) { v.Doubts = []doubt{{}} }},
+		{"decide", "have a template", func(v *textsView) { v.Caveats = []string{""} }},
 		{"switch", "You can switch", func(*textsView) {}},
 	}
 	for i, first := range troubles {

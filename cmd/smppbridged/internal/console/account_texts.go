@@ -30,6 +30,7 @@ type textsView struct {
 	End          panel
 	Keep         keepStep
 	Client       clientView
+	AddAccount   link
 	MayRead      bool
 	ShowsSample  bool
 	Unanswered   []gather.Unanswered
@@ -49,6 +50,7 @@ func showTexts(r *request, fault formFault) error {
 		return err
 	}
 	v.Fault, v.Client = fault, newClientView(r, v.Account)
+	v.AddAccount = r.linkTo("/accounts/new/form", "add.title")
 	v.addEditors(r)
 	v.progress = newProgress(r, v, v.readCircumstances(r))
 	v.Upload.IsNext = v.Next.Name == "upload"

@@ -78,7 +78,7 @@ func (v *testView) chooseTemplate(r *request) error {
 		return err
 	}
 	v.Signatures, v.DryRun = account.Signatures, account.DryRun
-	v.Sign = cmp.Or(r.PostFormValue("sign"), account.SignName)
+	v.Sign = cmp.Or(r.FormValue("sign"), account.SignName)
 	v.Templates = templateOptions(r, account.Templates)
 	for _, t := range v.Templates {
 		if t.Value == r.FormValue("template") || len(v.Templates) == 1 && r.Method != http.MethodPost {

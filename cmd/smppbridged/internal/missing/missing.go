@@ -279,17 +279,18 @@ func (f *finder) finish() {
 
 // listAdded fills in Report.Added.
 func (f *finder) listAdded() {
-	texts, changed := map[string]int{}, map[string][]*member{}
+	texts, signs, changed := map[string]int{}, map[string]string{}, map[string][]*member{}
 	for _, m := range f.members {
 		if code := m.today.code; m.today.isSent() && !m.fallback {
 			texts[code] += m.count
+			signs[code] = m.today.sign
 			if f.report.Reworded[code] > 0 {
 				changed[code] = append(changed[code], m)
 			}
 		}
 	}
 	for code, n := range texts {
-		added := Added{Template: f.templates[code], Texts: n}
+		added := Added{Template: f.templates[code], Texts: n, SignName: signs[code]}
 		if changed[code] != nil {
 			added.Change = f.changeOf(added.Template.Template, added.Template.Approved, changed[code])
 		}

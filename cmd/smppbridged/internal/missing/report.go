@@ -30,6 +30,7 @@ type Report struct {
 type Added struct {
 	Template *Template
 	Texts    int
+	SignName string  // the signature of one of these texts
 	Change   *Change // nil if phones get all these texts as they are
 }
 
