@@ -45,12 +45,12 @@ func (v *accountView) withoutTrouble(r *request, own trouble, others problemList
 	switch reason := usedUpLimit(a.Blocked); {
 	case reason != "":
 		answer = r.usedUpVerdict(a.SystemID, reason)
-	case turnedAway.After(own.refused.query.Since):
-		answer = verdict{State: stateNeedsYou, Sentence: r.t("account.turned_away", wording.MinuteOnDay(turnedAway, r.now)), Detail: r.t("account.turned_away.how")}
-		r.suggest(&answer, "cure.faults", accountURL(a.SystemID)+"#faults")
 	case len(others.Rows) > 0:
 		answer = verdict{State: stateNeedsYou, Sentence: r.t("account.gateway"), Detail: others.Rows[0].Sentence}
 		r.suggest(&answer, "cure.overview", "/")
+	case turnedAway.After(own.refused.query.Since):
+		answer = verdict{State: stateNeedsYou, Sentence: r.t("account.turned_away", wording.MinuteOnDay(turnedAway, r.now)), Detail: r.t("account.turned_away.how")}
+		r.suggest(&answer, "cure.faults", accountURL(a.SystemID)+"#faults")
 	case own.problemsUnknown() || len(v.Report.Unanswered) > 0:
 		answer = verdict{State: stateWaits, Sentence: r.t("account.not_known")}
 		r.suggest(&answer, "cure.nodes", "/nodes")

@@ -262,6 +262,7 @@ func TestVerdicts(t *testing.T) {
 		{"a refused request", "/accounts/a", site{account: `,"bound":1` + fault("http", time.Minute)}, []string{"verdict warn", "HTTP request was refused", "#faults"}},
 		{"a refused login", "/accounts/a", site{account: fault("bind", time.Minute)}, []string{"verdict warn", "#faults"}},
 		{"a refused login beside a session", "/accounts/a", site{account: `,"bound":1` + fault("bind", time.Minute)}, []string{"verdict ok"}},
+		{"a refused login while a route fails", "/accounts/a", site{problems: problemsNamed("RouteFails"), account: fault("bind", time.Minute)}, []string{"may affect this account"}},
 		{"an old refused login", "/accounts/a", site{account: fault("bind", 2*time.Hour)}, []string{"verdict ok"}},
 		{"an ignored field", "/accounts/a", site{account: fault("ignored", time.Minute)}, []string{"verdict ok"}},
 		{"the cure is this page", "/accounts/a", site{problems: problemsNamed("Pumping")}, []string{"SMS pumping", "!btn"}},
