@@ -38,7 +38,9 @@ func TestConsoleRoles(t *testing.T) {
 	operator.browse(403, "/accounts/test/key", "", "").shows("needs the role “admin”")
 	operator.browse(200, "/audit?since=1h").shows("needs=operate", "needs=admin")
 	viewer.browse(200, "/templates", "account", "otp", "text", "您的验证码是1234，5分钟内有效，请勿泄露。").shows("The text matches SMS_100000001")
-	viewer.browse(200, "/templates", "account", "otp", "text", "您的验证码是</textarea><u>").shows("No template matches", "First difference", "!<u>")
+	viewer.browse(200, "/templates", "account", "otp", "text", "您的验证码是</textarea><u>").shows("No template matches", "First difference", "!<u>", "!no_template")
+	viewer.browse(200, "/templates", "account", "otp", "text", "您的验证码是12a4，5分钟内有效，请勿泄露。").
+		shows("wrong length or kind (template SMS_100000001, variable code)", "!variable_refused")
 	viewer.browse(200, "/templates", "text", "private").shows("no usable signature")
 	viewer.browse(404, "/templates", "account", "other", "text", "private").shows("no account", "private</textarea>")
 	viewer.browse(200, "/messages", "q", phone).shows("has opted out of otp", "!/messages/unblock")

@@ -150,6 +150,11 @@ test.why.destination is not a mobile number: ["this is not a mobile number", "�
 test.why.the template's numbers setting does not allow this destination: ["the number is mistyped, or the template does not go to its region", "号码位数有误，或该模板不能发往该地区"]
 test.why.variable_refused: ["a value has the wrong length or kind", "变量的长度或格式不符合规则"]
 test.why.bad_character: ["a value has a URL, an emoji or other forbidden content", "变量含有网址、表情等不允许的内容"]
+test.why.no_template: ["no usable template has this wording", "没有匹配的模板"]
+test.why.no_signature: ["the signature is missing", "缺少签名"]
+test.why.unknown_signature: ["the policy does not have this signature", "策略中没有该签名"]
+test.why.signature_not_allowed: ["the account may not use this signature", "账号不能使用该签名"]
+test.why.fallback_refused: ["the fallback template takes no promotion or one-time code", "推广短信和验证码不能使用兜底模板"]
 test.because: ["{1} ({2})", "{1}（{2}）"]
 test.uncertain: ["It is unknown whether the message was accepted. You can safely send it again from this page: it goes out only once.", "无法确认短信是否已受理。可以放心在本页再次发送，短信只会发出一次。"]
 

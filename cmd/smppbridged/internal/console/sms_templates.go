@@ -262,7 +262,8 @@ func explainPage(r *request) error {
 	v.Accounts = r.caller.Accounts
 	var err error
 	v.Result, err = adminapi.ExplainText.Call(r.Context(), r, adminapi.ExplainRequest{Text: v.Text, Account: v.Account, Candidates: adminapi.DefaultCandidates}, nil)
-	v.Verdict = verdict{State: stateLost, Detail: v.Result.Why, IsTitle: true}
+	_, why := r.readRefusal(v.Result.Why)
+	v.Verdict = verdict{State: stateLost, Detail: why, IsTitle: true}
 	if v.Result.Cure != "" {
 		v.Verdict.Lines = []string{v.Result.Cure}
 	}

@@ -117,16 +117,22 @@ func (v *testView) preview(r *request) error {
 		v.Preview = m
 		return nil
 	}
-	reason, place, _ := strings.Cut(m.Refused, ": ")
-	why := r.words.Word("test.why."+reason, r.words.Detail(reason))
-	if place != "" {
-		why = r.t("test.because", why, r.words.Detail(place))
-	}
+	reason, why := r.readRefusal(m.Refused)
 	v.Fault = formFault{Text: r.t("test.refused", why), Status: http.StatusBadRequest}
 	if reason == template.VariableRefused.String() || reason == template.BadCharacter.String() {
 		v.Fault.Text = strings.TrimSpace(v.Fault.Text + "\n" + v.brokenRule(r))
 	}
 	return nil
+}
+
+// readRefusal returns the reason of a refusal such as "variable_refused: template T", and all of it in words.
+func (r *request) readRefusal(refused string) (reason, why string) {
+	reason, place, _ := strings.Cut(refused, ": ")
+	why = r.words.Word("test.why."+reason, r.words.Detail(reason))
+	if place != "" {
+		why = r.t("test.because", why, r.words.Detail(place))
+	}
+	return reason, why
 }
 
 // brokenRule says which rule a value breaks. It returns "" if that is unknown.
