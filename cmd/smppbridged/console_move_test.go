@@ -43,6 +43,13 @@ func TestNavigationLeadsToMovingASystem(t *testing.T) {
 	operator.browse(200, "/move").shows("First add an account")
 }
 
+// awaitSwitch waits for the page's best answer. The node asks for the signature's registration in the background.
+func (s *system) awaitSwitch(c userClient) {
+	s.eventually("the page says that the system can switch", func() bool {
+		return strings.Contains(c.browse(200, textsPath).html, "You can switch")
+	})
+}
+
 func TestSwitchingNeedsTextsThatTheTemplatesWereNotMadeFor(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
@@ -58,7 +65,7 @@ func TestSwitchingNeedsTextsThatTheTemplatesWereNotMadeFor(t *testing.T) {
 
 	c.upload(303, shippedText(1))
 	c.expect(200, `POST /v1/accounts/otp/settings {"settings":{"dedupe":"60s"}}`)
-	c.browse(200, textsPath).shows("You can switch")
+	s.awaitSwitch(c)
 	c.browse(303, "/pause", "kind", "account", "name", "otp")
 	c.browse(200, textsPath).shows("is paused", "!You can switch")
 }
@@ -72,7 +79,8 @@ func TestOnlyNotesAboutLostTextsAreDoubts(t *testing.T) {
 		phone + ",您的验证码是471153，,2,1\n" + phone + ",5分钟内有效，请勿泄露。,2,2\n,,,\n"
 	c.upload(303, clean+"合计,51条,,\n")
 	c.browse(200, textsPath).submit(303, "Check now")
-	c.browse(200, textsPath).shows("You can switch", "skipped titles", "skipped rows of totals", "joined parts", `!id="doubts"`)
+	s.awaitSwitch(c)
+	c.browse(200, textsPath).shows("skipped titles", "skipped rows of totals", "joined parts", `!id="doubts"`)
 	for row, note := range map[string]string{",半条,2,1": "other parts are missing", ",NULL,1,1": "empty texts"} {
 		c.upload(303, clean+phone+row+"\n")
 		c.browse(200, textsPath).shows("!You can switch", "While reading the file: skipped", note)
