@@ -201,6 +201,7 @@ func TestZabbixRecipe(t *testing.T) {
 }
 
 // Uptime Kuma renders the body with liquidjs, and posts it with the Content-Type of a form.
+// The recipe and this test follow the sources of its versions 1.23 and 2.5.
 func TestUptimeKumaRecipe(t *testing.T) {
 	s := startRecipes(t, 17000)
 	const render = `const [, folder, body, values] = process.argv, {Liquid} = require(folder);
