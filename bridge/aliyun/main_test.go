@@ -217,12 +217,16 @@ func checkAnswer(t *testing.T, a provider.Answer) {
 
 func checkNoSecret(t *testing.T, text string) {
 	t.Helper()
+	text = nanoseconds.ReplaceAllString(text, "")
 	for _, s := range secrets {
 		if strings.Contains(text, s) {
 			t.Errorf("secret %q appears in %q", s, text)
 		}
 	}
 }
+
+// nanoseconds matches the end of a log line's time, which can hold the code by chance.
+var nanoseconds = regexp.MustCompile(`:\d\d\.\d+`)
 
 // isTableCode reports whether code is a valid value of Answer.Code.
 func isTableCode(code string) bool {
