@@ -47,9 +47,7 @@ MESSAGE_WAY = ./cmd/smppbridged ./cluster/... ./bridge ./smpp ./store ./store/jo
 # SQLite is generated code, and each connection has its own memory. The race detector would only slow it down.
 # To save time, the short form does not look into bbolt and the YAML parser either.
 RACE_EXCLUDED = github.com/ncruces/go-sqlite3-wasm $(if $(LONG),,go.etcd.io/bbolt go.yaml.in/yaml)
-# -cpu 1: in fake time, all timers share one context of the race detector, which crashes if two threads fire
-# them at once (golang/go#78156). The detector also finds races between goroutines that take turns.
-RACE = -race -cpu 1 -shuffle=on $(RACE_EXCLUDED:%=-gcflags='%/...=-dwarf=false -race=false -d=checkptr=0')
+RACE = -race -shuffle=on $(RACE_EXCLUDED:%=-gcflags='%/...=-dwarf=false -race=false -d=checkptr=0')
 # The race detector's slowest packages need minutes on two cores.
 TESTFLAGS ?= -timeout 30m
 RELEASES := $(shell awk '/^[0-9a-f]/ { print $$1 }' cmd/internal/e2e/releasedtest/releases.txt)
@@ -180,8 +178,18 @@ FROM ?= 1
 simulate: go-version
 	$(GO) test -count=1 -v -timeout 0 -run '^TestSimulation$$' ./cmd/smppbridged/internal/simulation -seeds $(SEEDS) -from $(FROM)
 
+# In fake time, all timers share one context of the race detector, which crashes if two threads fire them at
+# once (golang/go#78156). So most packages get one thread. Those that run nodes in real time need all threads.
+RACE_TEST = CGO_ENABLED=1 $(GOTEST) -p 3 $(RACE) $(if $(LONG),,-short)
+RACE_PACKAGES = $(if $(LONG),$(PACKAGES),$(MESSAGE_WAY))
+REAL_TIME = ./cmd/% ./cluster ./cluster/...
 race: go-version
-	CGO_ENABLED=1 $(GOTEST) -p 3 $(RACE) $(if $(LONG),$(or $(PKG),./...),-short $(or $(PKG),$(MESSAGE_WAY)))
+ifdef PKG
+	$(RACE_TEST) $(PKG)
+else
+	$(RACE_TEST) $(filter $(REAL_TIME),$(RACE_PACKAGES))
+	$(RACE_TEST) -cpu 1 $(filter-out $(REAL_TIME),$(RACE_PACKAGES))
+endif
 
 check: fmt vet staticcheck imports race
 
