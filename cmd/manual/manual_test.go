@@ -264,6 +264,9 @@ func TestSearch(t *testing.T) {
 
 // A reader who knows a page's title must find that page. A reader of Chinese may know only the English title.
 func TestTitlesFindTheirPages(t *testing.T) {
+	if testing.Short() {
+		t.Skip("searches once for each page")
+	}
 	t.Parallel()
 	for name, sections := range pages() {
 		title := sections[0].title

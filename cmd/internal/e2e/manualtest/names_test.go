@@ -100,6 +100,9 @@ func productNames(t *testing.T) map[string]bool {
 }
 
 func TestNamesExist(t *testing.T) {
+	if testing.Short() {
+		t.Skip("reads all sources")
+	}
 	known := productNames(t)
 	maps.Copy(known, referenceKeys(t))
 	for name, page := range readFiles(t, ".md") {

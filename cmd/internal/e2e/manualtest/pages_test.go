@@ -119,6 +119,9 @@ func TestLinks(t *testing.T) {
 }
 
 func TestSourcesCiteExistingPages(t *testing.T) {
+	if testing.Short() {
+		t.Skip("reads all sources")
+	}
 	pages := readFiles(t, ".md")
 	citation := regexp.MustCompile(`\b[a-z/]+/[A-Z]+\.md|cmd/manual/[a-z/-]+\.md`)
 	for name, text := range readFiles(t, ".go", ".yaml", ".yml", ".service") {
