@@ -16,7 +16,7 @@ type Class string
 
 // These are the classes.
 const (
-	Lost     Class = "lost"     // the message was wanted, and somebody must act before it can be sent
+	Lost     Class = "lost"     // the message was wanted, but is not sent until an operator or the client's team acts
 	Retried  Class = "retried"  // the client is asked to slow down, and repeats the submit
 	Intended Class = "intended" // the message must not be sent
 )

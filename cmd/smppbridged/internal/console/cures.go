@@ -88,7 +88,7 @@ func (r *request) cureOf(kind alerts.Cure, p adminapi.Problem) cure {
 
 func runbookURL(a *alerts.Alert) string { return "/manual/" + a.Runbook() }
 
-// resumeCure leads to the page that says who has paused the object, and why.
+// resumeCure leads to the page that shows the pause, with its author and reason.
 func (r *request) resumeCure(p adminapi.Problem) cure {
 	c := cure{link: link{r.t("cure.resume"), pausedObjectURL(p.Kind, p.Object), r.canOperate()}}
 	if p.Kind == adminapi.KindCluster { // Only smppctl ends this pause.
@@ -147,7 +147,7 @@ func (r *request) leadTo(v *verdict, cure link) {
 	}
 }
 
-// suggest gives a verdict a button that nobody has to press, if the user may open its page.
+// suggest gives a verdict an optional button, if the user may open its page.
 func (r *request) suggest(v *verdict, key, url string) {
 	if r.mayOpen(url) {
 		v.Button = &link{r.t(key), url, true}

@@ -14,7 +14,7 @@ import (
 type trouble struct {
 	problems problemList
 	refused  refusalCounts
-	// lost has the refusals that no client repeats and nobody intends, the most frequent first.
+	// lost has the refusals of the class refusals.Lost, the most frequent first.
 	lost []refusals.Group
 	// exists reports whether the policy still has an account. Nil means that it has all.
 	exists func(account string) bool

@@ -27,7 +27,7 @@ type verdict struct {
 	Lines    []string // further lines
 	Button   *link    // leads to the cure
 	Panel    *panel   // is the cure; set its Primary
-	Ask      string   // tells a user who may not open the cure whom to ask
+	Ask      string   // replaces the button if the user may not open the cure, and names the person to ask
 	Checks   []verdictCheck
 	Quiet    bool // the button is not blue, because nothing has to be done
 	IsTitle  bool // the page has no other h1
