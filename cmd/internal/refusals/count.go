@@ -14,8 +14,14 @@ import (
 	"smppbridge/configs"
 )
 
-// answerWithin is how long a count waits for another node. A page waits for the count.
-const answerWithin = 300 * time.Millisecond
+// pageWaits is how long the count for a page waits for another node.
+const pageWaits = 300 * time.Millisecond
+
+type forPage struct{}
+
+// ForPage returns a context for a count that must not hold up a page. Such a count leaves out the
+// nodes that are silent or slow. Other counts wait as long as the lists of all nodes do.
+func ForPage(ctx context.Context) context.Context { return context.WithValue(ctx, forPage{}, true) }
 
 // A Query selects the refusals of a period. The period is widened to whole minutes if By is
 // "minute", and otherwise to whole hours.
@@ -98,8 +104,6 @@ func (t *Tally) Count(ctx context.Context, q Query, scope []string) (Counts, err
 		return Counts{}, err
 	}
 	counts := Counts{Groups: []Group{}, Bars: []Bar{}, KeptFrom: keptFrom, Dropped: []Drop{}}
-	ctx, cancel := context.WithTimeout(ctx, answerWithin)
-	defer cancel()
 	var items []item
 	items, counts.Unanswered = t.nodes.Collect(ctx, s)
 	for _, it := range items {
@@ -111,17 +115,22 @@ func (t *Tally) Count(ctx context.Context, q Query, scope []string) (Counts, err
 	return counts, nil
 }
 
-// withoutSilent fails the requests to silent nodes at once.
-type withoutSilent struct {
+// A pageTransport gives up early on the requests for a page.
+type pageTransport struct {
 	gather.Transport
 	tally *Tally
 }
 
-func (w withoutSilent) Ask(ctx context.Context, node, subject string, request []byte) ([]byte, error) {
-	if w.tally.silent(node) {
+func (p pageTransport) Ask(ctx context.Context, node, subject string, request []byte) ([]byte, error) {
+	if ctx.Value(forPage{}) == nil {
+		return p.Transport.Ask(ctx, node, subject, request)
+	}
+	if p.tally.silent(node) {
 		return nil, errors.New("the node is silent")
 	}
-	return w.Transport.Ask(ctx, node, subject, request)
+	ctx, cancel := context.WithTimeout(ctx, pageWaits)
+	defer cancel()
+	return p.Transport.Ask(ctx, node, subject, request)
 }
 
 func newSearch(q Query, scope []string, now time.Time) (s search, keptFrom time.Time, err error) {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"smppbridge/bridge/refusal"
@@ -132,23 +133,59 @@ func TestCountAddsUpTheNodes(t *testing.T) {
 }
 
 func TestCountNamesTheNodesThatItLacks(t *testing.T) {
-	for name, fault := range map[string]func(a, b *Tally, handlers map[string]handler){
-		"older": func(_, _ *Tally, handlers map[string]handler) {
+	for name, fault := range map[string]func(b *Tally, handlers map[string]handler){
+		"older": func(_ *Tally, handlers map[string]handler) {
 			handlers["b"] = func(context.Context, string, []byte) ([]byte, error) { return nil, errors.New("no handler") }
 		},
-		"frozen": func(_, _ *Tally, handlers map[string]handler) {
+		"frozen": func(_ *Tally, handlers map[string]handler) {
 			handlers["b"] = func(ctx context.Context, _ string, _ []byte) ([]byte, error) { <-ctx.Done(); return nil, ctx.Err() }
 		},
-		"silent":   func(a, _ *Tally, _ map[string]handler) { a.silent = func(node string) bool { return node == "b" } },
-		"starting": func(_, b *Tally, _ map[string]handler) { b.loaded = false },
+		"starting": func(b *Tally, _ map[string]handler) { b.loaded = false },
 	} {
-		a, b, handlers := twoNodes(t)
-		a.Add("lis", "rate", now)
-		b.Add("lis", "rate", now)
-		fault(a, b, handlers)
-		if got, want := summary(t, a, Query{}, nil), "lis rate 1 0s-0s, 10T00:00{0 1 0}, without b"; got != want {
-			t.Errorf("with a node that is %s: got %s, want %s", name, got, want)
-		}
+		synctest.Test(t, func(t *testing.T) {
+			a, b, handlers := twoNodes(t)
+			a.Add("lis", "rate", now)
+			b.Add("lis", "rate", now)
+			fault(b, handlers)
+			if got, want := summary(t, a, Query{}, nil), "lis rate 1 0s-0s, 10T00:00{0 1 0}, without b"; got != want {
+				t.Errorf("with a node that is %s: got %s, want %s", name, got, want)
+			}
+		})
+	}
+}
+
+func TestOnlyAPageLeavesOutASlowOrSilentNode(t *testing.T) {
+	for _, c := range []struct {
+		page, silent bool
+		delay        time.Duration
+		missing      int
+	}{
+		{page: true, delay: 200 * time.Millisecond},
+		{page: true, delay: time.Second, missing: 1},
+		{page: true, silent: true, missing: 1},
+		{delay: time.Second},
+		{silent: true},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			a, _, handlers := twoNodes(t)
+			a.silent = func(string) bool { return c.silent }
+			answer := handlers["b"]
+			handlers["b"] = func(ctx context.Context, from string, request []byte) ([]byte, error) {
+				select {
+				case <-time.After(c.delay):
+					return answer(ctx, from, request)
+				case <-ctx.Done():
+					return nil, ctx.Err()
+				}
+			}
+			ctx := t.Context()
+			if c.page {
+				ctx = ForPage(ctx)
+			}
+			if counts, err := a.Count(ctx, Query{}, nil); err != nil || len(counts.Unanswered) != c.missing {
+				t.Errorf("%+v: the count lacks the nodes %v, with the error %v", c, counts.Unanswered, err)
+			}
+		})
 	}
 }
 

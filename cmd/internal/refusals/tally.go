@@ -55,11 +55,11 @@ func (c cell) plus(other cell) cell {
 	return cell{c.count + other.count, min(c.first, other.first), max(c.last, other.last)}
 }
 
-// New makes a Tally, and registers its handler for the counts of other nodes. A count does not wait
-// for a node that is silent.
+// New makes a Tally, and registers its handler for the counts of other nodes. The count for a page
+// does not ask a node that is silent.
 func New(nodes gather.Nodes, silent func(node string) bool, now func() time.Time) *Tally {
 	t := &Tally{silent: silent, now: now, byKind: map[kind]*history{}, dropped: map[string]time.Time{}}
-	nodes.Transport = withoutSilent{nodes.Transport, t}
+	nodes.Transport = pageTransport{nodes.Transport, t}
 	t.nodes = gather.NewList(nodes, "refusal-sums", t.countLocal)
 	return t
 }

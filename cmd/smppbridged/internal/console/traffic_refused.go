@@ -54,7 +54,7 @@ func (r *request) refusalsIn(p period, account string) refusalCounts {
 	const bytesPerGroup = 200
 	counts, _ := cached(&r.console.cache, key, r.now, func() (refusalCounts, error) {
 		// Other viewers wait for this result, so the query continues if this viewer disconnects.
-		answer, err := adminapi.CountRefused.Call(context.WithoutCancel(r.Context()), r, q, nil)
+		answer, err := adminapi.CountRefused.Call(refusals.ForPage(context.WithoutCancel(r.Context())), r, q, nil)
 		return newRefusalCounts(q, answer, err != nil), nil
 	}, func(c refusalCounts) int { return bytesPerGroup * len(c.Groups) })
 	return counts

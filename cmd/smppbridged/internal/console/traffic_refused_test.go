@@ -28,7 +28,7 @@ import (
 type refusalRig struct {
 	*request
 	tally   *refusals.Tally
-	members []string // other nodes, which never answer
+	members []string // other nodes, which are silent
 	counts  atomic.Int32
 }
 
@@ -41,7 +41,7 @@ func newRefusalRig(t *testing.T, endings map[store.Ending]int) *refusalRig {
 	rig := &refusalRig{}
 	rig.request, _ = trafficRequest(t, now, messages)
 	nodes := gather.Nodes{Transport: new(statetest.Cluster), Self: "a", Members: func() []string { return rig.members }}
-	rig.tally = refusals.New(nodes, func(string) bool { return false }, func() time.Time { return now })
+	rig.tally = refusals.New(nodes, func(string) bool { return true }, func() time.Time { return now })
 	if err := rig.tally.Load(func(func(string, string, time.Time)) error { return nil }); err != nil {
 		t.Fatal(err)
 	}
@@ -177,6 +177,14 @@ func TestOtherAccountsLeaveNoTraceInTheTraffic(t *testing.T) {
 	}
 	if pages[0] != pages[1] {
 		t.Errorf("another account changes the page from\n%s\nto\n%s", pages[0], pages[1])
+	}
+}
+
+func TestPageDoesNotAskASilentNode(t *testing.T) {
+	rig := newRefusalRig(t, nil)
+	rig.members = []string{"b"}
+	if got := rig.recentRefusals("").Unanswered; len(got) != 1 || got[0].Error != "the node is silent" {
+		t.Errorf("unanswered = %v, want b, because it is silent", got)
 	}
 }
 
