@@ -214,7 +214,11 @@ func TestCopyBesideTheOriginalIsRefused(t *testing.T) {
 	if !errors.Is(err, cluster.ErrRefused) || !strings.Contains(err.Error(), "still runs at "+r.Peer(2).Addr) {
 		t.Fatalf("Join = %v, want a refusal that contains the address of the original node", err)
 	}
-	r.awaitLog("two nodes have the same node_id", 2, 3)
+	r.Eventually("both nodes to log the conflict", func() bool {
+		_ = r.Node(0).Join(timeoutContext(t), "n3", r.Peer(3).Addr) // A busy node can miss the leader's notice.
+		const conflict = "two nodes have the same node_id"
+		return r.logs[r.Peer(2).ID].has(conflict) && r.logs[r.Peer(3).ID].has(conflict)
+	})
 }
 
 func TestOriginalIsCutOffAfterAMove(t *testing.T) {

@@ -106,12 +106,13 @@ func TestLeaderOfAWrongClockHandsOverBeforeItStamps(t *testing.T) {
 				fastPolling(cfg)
 				// With these long timeouts, n1 and n2 never start an election. So n3 becomes the
 				// first leader. It starts last, because it can compare only the clocks of running nodes.
-				cfg.HeartbeatTimeout, cfg.ElectionTimeout = waitTimeout, waitTimeout
+				// Its successor's lease is as long, because nobody would replace that node.
+				timeout := waitTimeout
 				if cfg.NodeID == "n3" {
-					cfg.HeartbeatTimeout, cfg.ElectionTimeout = 500*time.Millisecond, 500*time.Millisecond
+					timeout = 500 * time.Millisecond
 					cfg.Now = func() time.Time { return time.Now().Add(off) }
 				}
-				cfg.LeaderLeaseTimeout = 500 * time.Millisecond
+				cfg.HeartbeatTimeout, cfg.ElectionTimeout, cfg.LeaderLeaseTimeout = timeout, timeout, timeout
 			})
 			clustertest.Eventually(t, "another node to lead", func() bool {
 				return c.Node(0).IsLeader() || c.Node(1).IsLeader()

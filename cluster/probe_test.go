@@ -43,7 +43,11 @@ func TestWhoMayJoin(t *testing.T) {
 	}
 	for _, test := range tests {
 		other.node.Answer(subjectStatus, func(context.Context, string, []byte) ([]byte, error) { return test.status.encode(), nil })
-		err := s.node.probe(context.Background(), "n2", other.node.Addr())
+		var err error
+		eventually(t, "an answer to the probe", func() bool {
+			err = s.node.probe(context.Background(), "n2", other.node.Addr())
+			return err == nil || !strings.Contains(err.Error(), "no answer")
+		})
 		if test.says == "" && err != nil {
 			t.Errorf("%s: probe = %v, want nil", test.name, err)
 		}

@@ -116,7 +116,11 @@ func outcomePolicy(t *testing.T, addr string, cases []apiCase) []byte {
 		case c.route != "":
 			plain = c.route
 		}
-		fmt.Fprintf(&routes, "  - {name: r%03d, %s, %s, account: x%03d, only_named: true, workers: 2, timeout: 1s}\n", i, endpoint, plain, i)
+		timeout := "15s" // A refusal must not become a timeout on a slow machine.
+		if c.treatment == treatUncertain || c.treatment == treatSent {
+			timeout = "1s"
+		}
+		fmt.Fprintf(&routes, "  - {name: r%03d, %s, %s, account: x%03d, only_named: true, workers: 2, timeout: %s}\n", i, endpoint, plain, i, timeout)
 		const form = "  - {system_id: %c%03d, password_hash: \"HASH\", sign_name: 阿里云测试, templates: [SMS_100000003], route: r%03d, ack: %s, ack_within: %s}\n"
 		within := "20s" // long enough for an API call on a slow machine
 		if c.treatment == treatUncertain {

@@ -111,7 +111,8 @@ func newSystem(t *testing.T, sim *aliyunsim.Server, addr string, change ...func(
 	}
 	s.opts.SegmentBytes = 2 << 20 // A new node fills its first segment with zeros.
 	s.opts.DrainTime = configs.Duration(5 * time.Second)
-	for _, d := range []*configs.Duration{&s.opts.SMPP.BindTimeout, &s.opts.SMPP.EnquireLink, &s.opts.SMPP.ResponseTimeout, &s.opts.SMPP.WriteTimeout} {
+	s.opts.SMPP.EnquireLink = configs.Duration(time.Hour) // A client answers only while its test reads.
+	for _, d := range []*configs.Duration{&s.opts.SMPP.BindTimeout, &s.opts.SMPP.ResponseTimeout, &s.opts.SMPP.WriteTimeout} {
 		*d = configs.Duration(waitTimeout)
 	}
 	for _, f := range change {
