@@ -62,6 +62,9 @@ func TestVerdictsOfTheOtherPages(t *testing.T) {
 	approved := func(text string) string {
 		return `{"accounts":[{"templates":[{"code":"T","state":"passed","text":"` + text + `"}]}]}`
 	}
+	lacksSignature := map[string]string{"/v1/catalog": `{"accounts":[{"templates":[{"code":"T","state":"passed"}],"lacking":{"signatures":{"S":"withdrawn"}}}]}`}
+	withdrawn := problemsNamed("TemplateWithdrawn")
+	withdrawn.Problems[0].Object = ""
 	ended := func(delivered, failed int64) string {
 		sums := journal.Sums{Accepted: delivered + failed, Ended: delivered + failed, Delivered: delivered, Failed: failed}
 		return encoded(t, journal.Counts{Total: sums, Groups: []journal.Group{{Sums: sums}}})
@@ -89,6 +92,10 @@ func TestVerdictsOfTheOtherPages(t *testing.T) {
 		"a lacking variable":       {answering("/v1/catalog", approved("${a}")), "/templates/T", []string{`"verdict warn"`, "lacks a variable"}},
 		"the same, the list":       {answering("/v1/catalog", approved("${a}")), "/templates", []string{`"verdict warn"`, `href="/templates/T"`}},
 		"only other words":         {answering("/v1/catalog", approved("a")), "/templates/T", []string{`"verdict ok"`}},
+
+		"a withdrawn signature":        {site{problems: withdrawn, answers: lacksSignature}, "/templates/T", []string{`"verdict dim"`, "a signature", `href="/templates"`}},
+		"a signature of another route": {site{answers: lacksSignature}, "/templates/T", []string{`"verdict ok"`}},
+		"another withdrawn template":   {site{problems: withdrawn, answers: map[string]string{"/v1/catalog": approved("a")}}, "/templates/T", []string{`"verdict ok"`}},
 	} {
 		wantTexts(t, name, tt.site.verdictOf(t, tt.path), tt.want...)
 	}

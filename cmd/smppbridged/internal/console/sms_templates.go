@@ -88,7 +88,8 @@ func (v *templatesView) answer(r *request) verdict {
 // A templateApproval is the review state of a template in one Alibaba Cloud account.
 type templateApproval struct {
 	provider.CatalogTemplate
-	CloudAccount string
+	CloudAccount   string
+	lacksSignature bool // that account cannot use a signature of the policy
 }
 
 // Standing returns the colour and shape of the approval.
@@ -121,7 +122,7 @@ func templateApprovals(r *request) (map[string][]templateApproval, error) {
 			}
 		}
 		for _, t := range c.Templates {
-			approvals[t.Code] = append(approvals[t.Code], templateApproval{t, c.Account})
+			approvals[t.Code] = append(approvals[t.Code], templateApproval{t, c.Account, len(c.Lacking.Signatures) > 0})
 		}
 	}
 	return approvals, err
@@ -234,6 +235,13 @@ func templatePage(r *request) error {
 func (v *templateView) answer(r *request) verdict {
 	if status := templateStatus(v.Template, v.Paused, v.Approvals); status != "" {
 		return verdict{State: stateNeedsYou, Sentence: r.t("messages.because", v.Code, r.t(status))}
+	}
+	// The problem of a signature is about the cluster, and does not tell which templates need it.
+	ofCluster := r.problems().about(adminapi.KindCluster, "").under("/templates")
+	if ofCluster.Class() == "bad" && slices.ContainsFunc(v.Approvals, func(a templateApproval) bool { return a.lacksSignature }) {
+		doubt := verdict{State: stateWaits, Sentence: r.t("template.signature_doubt")}
+		r.suggest(&doubt, "cure.templates", "/templates")
+		return doubt
 	}
 	answer := verdict{State: stateFine, Sentence: r.t("template.well")}
 	hasResults := v.Traffic.Results() > 0
