@@ -62,7 +62,11 @@ func TestVerdictsOfTheOtherPages(t *testing.T) {
 	approved := func(text string) string {
 		return `{"accounts":[{"templates":[{"code":"T","state":"passed","text":"` + text + `"}]}]}`
 	}
-	lacksSignature := map[string]string{"/v1/catalog": `{"accounts":[{"templates":[{"code":"T","state":"passed"}],"lacking":{"signatures":{"S":"withdrawn"}}}]}`}
+	signature := func(state, otherAccounts string) map[string]string {
+		first := `{"templates":[{"code":"T","state":"passed"}],"lacking":{"signatures":{"S":"` + state + `"}}}`
+		return map[string]string{"/v1/catalog": `{"accounts":[` + first + otherAccounts + `]}`}
+	}
+	lacksSignature := signature("withdrawn", ",{}")
 	withdrawn := problemsNamed("TemplateWithdrawn")
 	withdrawn.Problems[0].Object = ""
 	ended := func(delivered, failed int64) string {
@@ -95,6 +99,8 @@ func TestVerdictsOfTheOtherPages(t *testing.T) {
 
 		"a withdrawn signature":        {site{problems: withdrawn, answers: lacksSignature}, "/templates/T", []string{`"verdict dim"`, "a signature", `href="/templates"`}},
 		"a signature of another route": {site{answers: lacksSignature}, "/templates/T", []string{`"verdict ok"`}},
+		"a deleted signature":          {site{problems: withdrawn, answers: signature("absent", "")}, "/templates/T", []string{`"verdict dim"`}},
+		"another provider's signature": {site{problems: withdrawn, answers: signature("absent", ",{}")}, "/templates/T", []string{`"verdict ok"`}},
 		"another withdrawn template":   {site{problems: withdrawn, answers: map[string]string{"/v1/catalog": approved("a")}}, "/templates/T", []string{`"verdict ok"`}},
 	} {
 		wantTexts(t, name, tt.site.verdictOf(t, tt.path), tt.want...)

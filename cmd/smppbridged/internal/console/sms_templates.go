@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"smppbridge/bridge/catalog"
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/provider"
 	"smppbridge/cmd/internal/adminapi"
@@ -121,8 +122,14 @@ func templateApprovals(r *request) (map[string][]templateApproval, error) {
 				c.Templates = append(c.Templates, provider.CatalogTemplate{Code: code, State: state})
 			}
 		}
+		lacksSignature := false
+		for sign, state := range c.Lacking.Signatures {
+			has := func(other catalog.Status) bool { return other.Lacking.Signatures[sign] == "" }
+			belongsToOther := state == provider.AuditAbsent && slices.ContainsFunc(catalogs.Accounts, has)
+			lacksSignature = lacksSignature || !belongsToOther
+		}
 		for _, t := range c.Templates {
-			approvals[t.Code] = append(approvals[t.Code], templateApproval{t, c.Account, len(c.Lacking.Signatures) > 0})
+			approvals[t.Code] = append(approvals[t.Code], templateApproval{t, c.Account, lacksSignature})
 		}
 	}
 	return approvals, err
