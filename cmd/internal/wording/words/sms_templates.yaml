@@ -9,6 +9,7 @@ template.well: ["This template has no known problem", "此模板未发现问题"
 template.delivered: ["{1}: {2} delivered.", "{1}：送达率 {2}。"]
 template.unknown: ["The policy has no template “{1}”.", "策略中没有模板“{1}”。"]
 template.signature_doubt: ["This template is approved, but a signature that it may need is not", "此模板已通过审核，但它可能用到的签名未通过审核"]
+template.approval_hidden: ["Only the gateway's operators can see whether the provider has withdrawn an approval.", "服务商是否已撤销审核，只有网关的运维人员可以查看。"]
 template.unapproved: ["not approved", "未通过审核"]
 template.lacks_variable: ["lacks a variable of the approved text", "缺少已审核内容中的变量"]
 template.today: ["Share delivered, today", "今日送达率"]

@@ -97,6 +97,10 @@ func TestVerdictsOfTheOtherPages(t *testing.T) {
 		"the same, the list":       {answering("/v1/catalog", approved("${a}")), "/templates", []string{`"verdict warn"`, `href="/templates/T"`}},
 		"only other words":         {answering("/v1/catalog", approved("a")), "/templates/T", []string{`"verdict ok"`}},
 
+		"a limited user, the list":  {site{user: limitedOperator}, "/templates", []string{`"verdict dim"`, "withdrawn an approval"}},
+		"a limited user":            {site{user: limitedOperator}, "/templates/T", []string{`"verdict dim"`, "withdrawn an approval"}},
+		"a limited user's delivery": {site{user: limitedOperator, answers: map[string]string{"/v1/messages/count": ended(1, 0)}}, "/templates/T", []string{`"verdict ok"`}},
+
 		"a withdrawn signature":        {site{problems: withdrawn, answers: lacksSignature}, "/templates/T", []string{`"verdict dim"`, "a signature", `href="/templates"`}},
 		"a signature of another route": {site{answers: lacksSignature}, "/templates/T", []string{`"verdict ok"`}},
 		"a deleted signature":          {site{problems: withdrawn, answers: signature("absent", "")}, "/templates/T", []string{`"verdict dim"`}},

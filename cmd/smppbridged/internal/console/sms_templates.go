@@ -80,6 +80,8 @@ func (v *templatesView) answer(r *request) verdict {
 		return answer
 	case v.Total == 0:
 		return verdict{State: stateWaits, Sentence: r.t("templates.none")}
+	case r.caller.IsLimited():
+		return verdict{State: stateWaits, Sentence: r.t("templates.well", v.Total), Detail: r.t("template.approval_hidden")}
 	case v.PauseError != nil:
 		return verdict{State: stateWaits, Sentence: r.t("templates.well", v.Total)}
 	}
@@ -254,6 +256,8 @@ func (v *templateView) answer(r *request) verdict {
 	hasResults := v.Traffic.Results() > 0
 	if hasResults {
 		answer.Detail = r.t("template.delivered", v.Traffic.Period.Title, deliveredShare(v.Traffic.Sums))
+	} else if r.caller.IsLimited() {
+		answer.State, answer.Detail = stateWaits, r.t("template.approval_hidden")
 	}
 	// A few failures raise no problem, but without a delivery nothing shows that the template works.
 	if v.PauseError != nil || hasResults && v.Traffic.Sums.Delivered == 0 {
