@@ -62,7 +62,7 @@ func TestDraftEditsOnThreeNodes(t *testing.T) {
 	const key, place = "0123456789abcdef", `{"part":2,"to":3}`
 	edit(404, key, place)
 	root.expect(200, "PUT "+uploadPath+" private")
-	edit(400, "private", place)
+	edit(400, "no-key", place)
 	edit(400, key, "")
 	edit(409, key, strings.Repeat(`{},`, 1000)+place)
 	edit(200, key, place)
