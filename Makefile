@@ -180,15 +180,16 @@ simulate: go-version
 
 # In fake time, all timers share one context of the race detector, which crashes if two threads fire them at
 # once (golang/go#78156). So most packages get one thread. Those that run nodes in real time need all threads.
-# The detector makes the tests compute more than they wait. With more than four at once, their nodes would stall.
 RACE_TEST = CGO_ENABLED=1 $(GOTEST) -p 3 $(RACE) $(if $(LONG),,-short)
 RACE_PACKAGES = $(if $(LONG),$(PACKAGES),$(MESSAGE_WAY))
 REAL_TIME = ./cmd/% ./cluster ./cluster/...
+# The detector makes the tests compute more than they wait. With more than four at once, their nodes would stall.
+FEW = $(if $(findstring -parallel,$(TESTFLAGS)),,-parallel 4)
 race: go-version
 ifdef PKG
-	$(RACE_TEST) -parallel 4 $(PKG)
+	$(RACE_TEST) $(FEW) $(PKG)
 else
-	$(RACE_TEST) -parallel 4 $(filter $(REAL_TIME),$(RACE_PACKAGES))
+	$(RACE_TEST) $(FEW) $(filter $(REAL_TIME),$(RACE_PACKAGES))
 	$(RACE_TEST) -cpu 1 $(filter-out $(REAL_TIME),$(RACE_PACKAGES))
 endif
 

@@ -215,9 +215,15 @@ func TestCopyBesideTheOriginalIsRefused(t *testing.T) {
 		t.Fatalf("Join = %v, want a refusal that contains the address of the original node", err)
 	}
 	r.Eventually("both nodes to log the conflict", func() bool {
-		_ = r.Node(0).Join(timeoutContext(t), "n3", r.Peer(3).Addr) // A busy node can miss the leader's notice.
 		const conflict = "two nodes have the same node_id"
-		return r.logs[r.Peer(2).ID].has(conflict) && r.logs[r.Peer(3).ID].has(conflict)
+		if r.logs[r.Peer(2).ID].has(conflict) && r.logs[r.Peer(3).ID].has(conflict) {
+			return true
+		}
+		// A busy node can miss the leader's notice. Another join sends it again.
+		if r.Node(0).Join(timeoutContext(t), "n3", r.Peer(3).Addr) == nil {
+			t.Fatal("the second Join succeeded")
+		}
+		return false
 	})
 }
 

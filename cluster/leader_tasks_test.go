@@ -106,7 +106,7 @@ func TestLeaderOfAWrongClockHandsOverBeforeItStamps(t *testing.T) {
 				fastPolling(cfg)
 				// With these long timeouts, n1 and n2 never start an election. So n3 becomes the
 				// first leader. It starts last, because it can compare only the clocks of running nodes.
-				// Its successor's lease is as long, because nobody would replace that node.
+				// The leases of n1 and n2 are long too, because no election would replace a leader that stalls.
 				timeout := waitTimeout
 				if cfg.NodeID == "n3" {
 					timeout = 500 * time.Millisecond

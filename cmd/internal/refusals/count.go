@@ -14,7 +14,7 @@ import (
 	"smppbridge/configs"
 )
 
-// pageWaits is how long the count for a page waits for another node.
+// pageWaits is how long the count for a page waits for each answer of another node.
 const pageWaits = 300 * time.Millisecond
 
 type forPage struct{}

@@ -66,7 +66,13 @@ func TestVerdictsOfTheOtherPages(t *testing.T) {
 		first := `{"templates":[{"code":"T","state":"passed"}],"lacking":{"signatures":{"S":"` + state + `"}}}`
 		return map[string]string{"/v1/catalog": `{"accounts":[` + first + otherAccounts + `]}`}
 	}
-	lacksSignature := signature("withdrawn", ",{}")
+	const (
+		hasS     = `,{"signatures":[{"name":"S","state":"passed"}]}`
+		hasT     = `,{"templates":[{"code":"T","state":"passed"}]}`
+		rejectsT = `,{"templates":[{"code":"T","state":"rejected"}]}`
+		lacksS   = `,{"templates":[{"code":"T","state":"passed"}],"lacking":{"signatures":{"S":"pending"}}}`
+	)
+	lacksSignature := signature("withdrawn", hasS)
 	withdrawn := problemsNamed("TemplateWithdrawn")
 	withdrawn.Problems[0].Object = ""
 	ended := func(delivered, failed int64) string {
@@ -99,12 +105,17 @@ func TestVerdictsOfTheOtherPages(t *testing.T) {
 
 		"a limited user, the list":  {site{user: limitedOperator}, "/templates", []string{`"verdict dim"`, "withdrawn an approval"}},
 		"a limited user":            {site{user: limitedOperator}, "/templates/T", []string{`"verdict dim"`, "withdrawn an approval"}},
+		"a limited user's failure":  {site{user: limitedOperator, answers: map[string]string{"/v1/messages/count": ended(0, 1)}}, "/templates/T", []string{"0.0% delivered", "withdrawn an approval"}},
 		"a limited user's delivery": {site{user: limitedOperator, answers: map[string]string{"/v1/messages/count": ended(1, 0)}}, "/templates/T", []string{`"verdict ok"`}},
 
-		"a withdrawn signature":        {site{problems: withdrawn, answers: lacksSignature}, "/templates/T", []string{`"verdict dim"`, "a signature", `href="/templates"`}},
+		"a withdrawn signature":        {site{problems: withdrawn, answers: lacksSignature}, "/templates/T", []string{`"verdict dim"`, "the signature S,", `href="/templates"`}},
 		"a signature of another route": {site{answers: lacksSignature}, "/templates/T", []string{`"verdict ok"`}},
 		"a deleted signature":          {site{problems: withdrawn, answers: signature("absent", "")}, "/templates/T", []string{`"verdict dim"`}},
-		"another provider's signature": {site{problems: withdrawn, answers: signature("absent", ",{}")}, "/templates/T", []string{`"verdict ok"`}},
+		"another provider's signature": {site{problems: withdrawn, answers: signature("absent", hasS)}, "/templates/T", []string{`"verdict ok"`}},
+		"an empty other provider":      {site{problems: withdrawn, answers: signature("absent", ",{}")}, "/templates/T", []string{`"verdict dim"`}},
+		"a spare provider":             {site{problems: withdrawn, answers: signature("withdrawn", hasT+lacksS)}, "/templates/T", []string{`"verdict ok"`}},
+		"a spare without approval":     {site{problems: withdrawn, answers: signature("withdrawn", rejectsT)}, "/templates/T", []string{`"verdict dim"`}},
+		"another problem of templates": {site{problems: problemsNamed("TemplateVariablesDiffer"), answers: lacksSignature}, "/templates/T", []string{`"verdict ok"`}},
 		"another withdrawn template":   {site{problems: withdrawn, answers: map[string]string{"/v1/catalog": approved("a")}}, "/templates/T", []string{`"verdict ok"`}},
 	} {
 		wantTexts(t, name, tt.site.verdictOf(t, tt.path), tt.want...)

@@ -3,6 +3,7 @@ package console
 import (
 	"cmp"
 	"html/template"
+	"maps"
 	"net/http"
 	"regexp"
 	"slices"
@@ -91,8 +92,8 @@ func (v *templatesView) answer(r *request) verdict {
 // A templateApproval is the review state of a template in one Alibaba Cloud account.
 type templateApproval struct {
 	provider.CatalogTemplate
-	CloudAccount   string
-	lacksSignature bool // that account cannot use a signature of the policy
+	CloudAccount     string
+	missingSignature string // a signature of the policy that this account cannot use, or ""
 }
 
 // Standing returns the colour and shape of the approval.
@@ -124,17 +125,25 @@ func templateApprovals(r *request) (map[string][]templateApproval, error) {
 				c.Templates = append(c.Templates, provider.CatalogTemplate{Code: code, State: state})
 			}
 		}
-		lacksSignature := false
-		for sign, state := range c.Lacking.Signatures {
-			has := func(other catalog.Status) bool { return other.Lacking.Signatures[sign] == "" }
-			belongsToOther := state == provider.AuditAbsent && slices.ContainsFunc(catalogs.Accounts, has)
-			lacksSignature = lacksSignature || !belongsToOther
-		}
+		sign := missingSignature(c, catalogs.Accounts)
 		for _, t := range c.Templates {
-			approvals[t.Code] = append(approvals[t.Code], templateApproval{t, c.Account, lacksSignature})
+			approvals[t.Code] = append(approvals[t.Code], templateApproval{t, c.Account, sign})
 		}
 	}
 	return approvals, err
+}
+
+// missingSignature returns a signature that c cannot use, or "". It skips those that only another
+// provider account has.
+func missingSignature(c catalog.Status, all []catalog.Status) string {
+	for _, sign := range slices.Sorted(maps.Keys(c.Lacking.Signatures)) {
+		approved := func(s provider.CatalogSignature) bool { return s.Name == sign && s.State.Passed() }
+		has := func(other catalog.Status) bool { return slices.ContainsFunc(other.Signatures, approved) }
+		if c.Lacking.Signatures[sign] != provider.AuditAbsent || !slices.ContainsFunc(all, has) {
+			return sign
+		}
+	}
+	return ""
 }
 
 // templateName returns the template's name at Alibaba Cloud, or "".
@@ -246,9 +255,9 @@ func (v *templateView) answer(r *request) verdict {
 		return verdict{State: stateNeedsYou, Sentence: r.t("messages.because", v.Code, r.t(status))}
 	}
 	// The problem of a signature is about the cluster, and does not tell which templates need it.
-	ofCluster := r.problems().about(adminapi.KindCluster, "").under("/templates")
-	if ofCluster.Class() == "bad" && slices.ContainsFunc(v.Approvals, func(a templateApproval) bool { return a.lacksSignature }) {
-		doubt := verdict{State: stateWaits, Sentence: r.t("template.signature_doubt")}
+	withdrawn := slices.ContainsFunc(r.problems().Rows, func(p problemRow) bool { return p.Alert.Name == "TemplateWithdrawn" })
+	if sign := v.signatureInDoubt(); withdrawn && sign != "" {
+		doubt := verdict{State: stateWaits, Sentence: r.t("template.signature_doubt", sign)}
 		r.suggest(&doubt, "cure.templates", "/templates")
 		return doubt
 	}
@@ -256,14 +265,28 @@ func (v *templateView) answer(r *request) verdict {
 	hasResults := v.Traffic.Results() > 0
 	if hasResults {
 		answer.Detail = r.t("template.delivered", v.Traffic.Period.Title, deliveredShare(v.Traffic.Sums))
-	} else if r.caller.IsLimited() {
-		answer.State, answer.Detail = stateWaits, r.t("template.approval_hidden")
+	}
+	if r.caller.IsLimited() && v.Traffic.Sums.Delivered == 0 {
+		answer.State, answer.Detail = stateWaits, strings.TrimSpace(answer.Detail+" "+r.t("template.approval_hidden"))
 	}
 	// A few failures raise no problem, but without a delivery nothing shows that the template works.
 	if v.PauseError != nil || hasResults && v.Traffic.Sums.Delivered == 0 {
 		answer.State = stateWaits
 	}
 	return answer
+}
+
+// signatureInDoubt returns a missing signature, if each provider account that has approved the template lacks one.
+func (v *templateView) signatureInDoubt() (sign string) {
+	for _, a := range v.Approvals {
+		if !a.State.Passed() {
+			continue
+		}
+		if sign = a.missingSignature; sign == "" {
+			break
+		}
+	}
+	return sign
 }
 
 type explainView struct {
