@@ -20,13 +20,16 @@ import (
 
 func TestGoBackWithHeldVersion(t *testing.T) {
 	t.Parallel()
-	old := newestRelease(t)
-	held := workingTree()
-	held.version = old.version
 	key := fromUpgradePage(t, `(?m)^cluster:\n +(.*)`)
 	for name, size := range map[string]int{"one node": 1, "cluster": 3} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
+			old := newestRelease(t)
+			if size == 1 {
+				old = newestOfLowerVersion(t)
+			}
+			held := workingTree()
+			held.version = old.version
 			s := fill(t, old)
 			var nodes []*node
 			for i := 2; i <= size; i++ {
@@ -37,7 +40,9 @@ func TestGoBackWithHeldVersion(t *testing.T) {
 				n.editConfig("cluster: {", "cluster: {"+key+", ")
 			}
 			s.roll(nodes, held)
-			s.wantNewKeyRefused()
+			if old.version < workingTree().version {
+				s.wantNewKeyRefused()
+			}
 			s.applyPolicy(s.policy + "# changed by the new release\n")
 			// A new node holds the version too, and goes back with the others.
 			if size > 1 {
@@ -65,10 +70,7 @@ func TestGoBackAfterJoiningTheOldRelease(t *testing.T) {
 
 func TestGoBackWithBackup(t *testing.T) {
 	t.Parallel()
-	old := newestRelease(t)
-	if old.version == workingTree().version {
-		t.Skip("the working tree has no new cluster version")
-	}
+	old := newestOfLowerVersion(t)
 	s := fill(t, old)
 	s.smppctl("cluster", "snapshot", s.path("backup"))
 	inBackup := len(s.ids)
@@ -127,6 +129,12 @@ func TestGoBackNamesEveryNewKey(t *testing.T) {
 
 func newestRelease(t *testing.T) build {
 	list := releases(t)
+	return list[len(list)-1]
+}
+
+// newestOfLowerVersion differs from newestRelease until the working tree has a new cluster version.
+func newestOfLowerVersion(t *testing.T) build {
+	list := slices.DeleteFunc(slices.Clone(releases(t)), func(b build) bool { return b.version == workingTree().version })
 	return list[len(list)-1]
 }
 
