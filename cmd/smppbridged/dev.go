@@ -99,6 +99,7 @@ func dev(ctx context.Context, f devFlags, out, stderr io.Writer) error {
 	}
 	level := new(slog.LevelVar)
 	log := newLogger(stderr, configs.Log{Level: f.logLevel, Format: "text"}, level)
+	keepDataOwner("", f.data, log)
 	if f.node > 0 {
 		return devNode(ctx, f, log, out)
 	}

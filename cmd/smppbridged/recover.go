@@ -15,6 +15,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"smppbridge/cluster"
+	"smppbridge/cmd/internal/runas"
 	"smppbridge/configs"
 	"smppbridge/store"
 	"smppbridge/store/journal"
@@ -63,10 +64,11 @@ Exit codes:
 			}
 			r.out, r.cfg, r.defaultID = cmd.OutOrStdout(), cfg, defaultID
 			r.log = slog.New(slog.NewTextHandler(cmd.ErrOrStderr(), &slog.HandlerOptions{Level: slog.LevelWarn}))
+			keepDataOwner(file, cfg.DataDir, r.log)
 			return recoverError(r.recover())
 		},
 	}
-	cmd.Flags().StringVar(&file, "config", "/etc/smppbridge/smppbridged.yaml", "the node's configuration file")
+	cmd.Flags().StringVar(&file, "config", runas.ServiceConfig, "the node's configuration file")
 	cmd.Flags().StringVar(&r.backup, "backup", "", "recover from this backup file instead of the node's data")
 	cmd.Flags().BoolVar(&r.replace, "replace", false, "with --backup, move the existing data to a subfolder of the data directory")
 	cmd.Flags().BoolVar(&r.restored, "restored", false, "declare that the data directory is an old copy, such as a restored volume; this also works for a single-node cluster")

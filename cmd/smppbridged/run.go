@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"smppbridge/cmd/internal/nodefiles"
+	"smppbridge/cmd/internal/runas"
 	"smppbridge/cmd/smppbridged/internal/loglevel"
 	"smppbridge/configs"
 )
@@ -26,7 +27,7 @@ func newRun() *cobra.Command {
 			return run(cmd.Context(), file, cmd.ErrOrStderr())
 		},
 	}
-	cmd.Flags().StringVar(&file, "config", "/etc/smppbridge/smppbridged.yaml", "the node's configuration file")
+	cmd.Flags().StringVar(&file, "config", runas.ServiceConfig, "the node's configuration file")
 	return cmd
 }
 
@@ -38,6 +39,7 @@ func run(ctx context.Context, file string, stderr io.Writer) error {
 	}
 	level := new(slog.LevelVar)
 	log := newLogger(stderr, cfg.Log, level)
+	keepDataOwner(file, cfg.DataDir, log)
 	opts, err := nodeOptions(cfg, log)
 	if err != nil {
 		return usageError{err}
