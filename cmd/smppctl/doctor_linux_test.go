@@ -8,7 +8,6 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"os"
-	"os/user"
 	"strings"
 	"testing"
 	"time"
@@ -64,7 +63,6 @@ var doctorCases = []struct {
 	{want: "warn certificates", detail: "Renew"},
 	{want: "warn clock", detail: "NTP"},
 	{want: "warn notify", detail: "nobody is told"},
-	{want: "warn configuration", detail: "chown service"},
 	{old: "max_sessions", new: "max_sesions", want: "fail configuration"},
 	{old: "sign_name", new: "sign_nam", want: "fail policy"},
 	{old: "sim-key", new: "bad-key", want: "fail keys", detail: "AccessKey ID"},
@@ -98,7 +96,6 @@ func TestDoctorNamesTheCause(t *testing.T) {
 		withAddr := strings.NewReplacer("SIM", api.Listener.Addr().String()).Replace
 		findings := doctor.Run(t.Context(), doctor.Options{
 			File: writeNodeFiles(t, withAddr("SIM"), withAddr(c.old), withAddr(c.new)), Timeout: time.Minute,
-			User:         &user.User{Username: "service", Uid: "54321", Gid: "54321"},
 			LookupHost:   func(context.Context, string) ([]string, error) { return nil, errors.New("no such host") },
 			FreeBytes:    func(string) (int64, error) { return cmp.Or(c.free, 1<<40), nil },
 			Synchronized: func() bool { return false },

@@ -22,7 +22,8 @@ var errNotRegular = errors.New("not a regular file")
 // ReadPrivate reads a file with secrets, up to the given number of bytes. The file must not be
 // readable by group or others, with three exceptions. Files in systemd's credentials directory
 // are not checked. If this process belongs to the file's group, a file owned by root may be
-// group-readable, and a file on the container image's volume may be open to that group.
+// group-readable, and a file on the container image's volume may be open to that group. Root
+// counts as a member of the packaged service's groups.
 func ReadPrivate(path string, limit int64) (string, error) {
 	return read(path, limit, true)
 }

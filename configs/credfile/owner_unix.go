@@ -5,7 +5,9 @@ package credfile
 import (
 	"io/fs"
 	"os"
+	osuser "os/user"
 	"slices"
+	"strconv"
 	"syscall"
 )
 
@@ -15,7 +17,28 @@ import (
 func sharedWithNode(info fs.FileInfo, onVolume bool) bool {
 	stat, ok := info.Sys().(*syscall.Stat_t)
 	groups, _ := os.Getgroups() // on error, only the primary group is checked
+	if os.Geteuid() == 0 {
+		groups = append(groups, groupsOf(serviceUser)...)
+	}
 	return ok && user{os.Geteuid(), append(groups, os.Getegid())}.mayShare(int(stat.Uid), int(stat.Gid), info.Mode(), onVolume)
+}
+
+// serviceUser runs the packaged service. Root's commands accept the same files as that user.
+const serviceUser = "smppbridge"
+
+// groupsOf returns the groups of a user, or none if the user is unknown.
+func groupsOf(name string) (groups []int) {
+	account, err := osuser.Lookup(name)
+	if err != nil {
+		return nil
+	}
+	ids, _ := account.GroupIds() // on error, only the primary group is checked
+	for _, id := range append(ids, account.Gid) {
+		if group, err := strconv.Atoi(id); err == nil {
+			groups = append(groups, group)
+		}
+	}
+	return groups
 }
 
 // A user holds the user ID and the group IDs of a process.

@@ -23,7 +23,7 @@ const (
 // error names each such file. The argument dir is the value of $CREDENTIALS_DIRECTORY.
 func CheckPlaceholders(cfg *configs.Node, dir string) error {
 	var faults []error
-	used := usedFiles(cfg)
+	used := UsedFiles(cfg)
 	for _, key := range slices.Sorted(maps.Keys(used)) {
 		for _, file := range used[key] {
 			if dir == "" || filepath.Dir(file) != filepath.Clean(dir) {
@@ -40,9 +40,9 @@ func CheckPlaceholders(cfg *configs.Node, dir string) error {
 	return errors.Join(faults...)
 }
 
-// usedFiles maps configuration keys to the paths that a node reads at startup. A path may be
+// UsedFiles maps configuration keys to the paths that a node reads at startup. A path may be
 // empty.
-func usedFiles(cfg *configs.Node) map[string][]string {
+func UsedFiles(cfg *configs.Node) map[string][]string {
 	peers := cfg.Cluster.TLS
 	used := map[string][]string{"policy.file": {cfg.Policy.File}, "cluster.tls": {peers.CertFile, peers.KeyFile, peers.CAFile}}
 	if c := cfg.Callback; c.Listen != "" && c.Secret == "" {

@@ -244,7 +244,7 @@ func (t *certsTask) printNextSteps(out io.Writer, ca *certs.Authority, files []o
 		fmt.Fprintf(&b, "\nCopy to %s, beside its configuration: ca.crt, %s.crt and %s.key. Let only the service read the key. Then add:\n\n", n.id, n.id, n.id)
 		fmt.Fprintf(&b, "  cluster:\n    tls: {cert_file: %s.crt, key_file: %s.key, ca_file: ca.crt}\n", n.id, n.id)
 	}
-	b.WriteString("\nUnder systemd, pass the key with LoadCredential and write key_file: $CREDENTIALS_DIRECTORY/cluster_key.\n" +
+	b.WriteString("\nUnder systemd, give these files the owner root:smppbridge and the mode 0640.\n" +
 		"See \"With your own certificates\" in the manual's cluster.md.\n")
 	_, err := io.WriteString(out, b.String())
 	return err

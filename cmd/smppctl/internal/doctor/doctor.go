@@ -3,6 +3,7 @@
 //
 //	doctor.go     runs the checks and queries the running node
 //	files.go      configuration, policy, secrets and certificates
+//	service.go    the files and folders, as the service's user
 //	prices.go     the classes without a price
 //	policy.go     the policy in force, the approved templates, and how reports arrive
 //	machine.go    ports, disk and file limit
@@ -19,7 +20,6 @@ import (
 	"errors"
 	"net"
 	"net/http"
-	"os/user"
 	"path/filepath"
 	"slices"
 	"time"
@@ -49,7 +49,7 @@ type Options struct {
 	File    string            // the node's configuration file
 	Offline bool              // skips the checks of DNS and endpoints
 	Timeout time.Duration     // time limit of each network request
-	User    *user.User        // the service's OS user, or nil for unknown
+	Service *Service          // nil if the packaged service does not run this node
 	Node    adminapi.Client   // access token and CA certificate for the admin API
 	Words   *wording.Language // of the texts and the advice; nil means English
 
@@ -96,6 +96,7 @@ type doctor struct {
 	Options
 	report
 	cfg     *configs.Node
+	written *configs.Node  // cfg before its paths were resolved
 	running adminapi.Setup // zero if the node is not running
 
 	document []byte            // the valid content of the policy file, or nil
@@ -120,6 +121,7 @@ func Run(ctx context.Context, o Options) []Finding {
 	d.checkPorts()
 	d.checkCertificates()
 	d.checkDisk()
+	d.checkService()
 	d.checkFileLimit(endpoints)
 	if d.Synchronized() {
 		d.ok("clock", d.sprintf("NTP has synchronised the clock"))

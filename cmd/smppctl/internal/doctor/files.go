@@ -3,15 +3,12 @@ package doctor
 import (
 	"bytes"
 	"errors"
-	"fmt"
 	"io/fs"
 	"log/slog"
 	"maps"
 	"os"
 	"path/filepath"
 	"slices"
-	"strconv"
-	"syscall"
 	"time"
 
 	"smppbridge/bridge/aliyun"
@@ -37,7 +34,7 @@ func (d *doctor) checkConfiguration() bool {
 	for _, w := range d.words().ExplainEach(d.cfg.WarningErrors()) {
 		d.add(Warn, "configuration", w, d.sprintf("Change this key in %s, unless the setting is intended.", d.File))
 	}
-	d.checkServiceAccess()
+	d.written, _ = configs.ParseNode(d.File, content) // It has just been parsed.
 	d.cfg.ResolveFiles(filepath.Dir(d.File))
 	if os.Getenv("CREDENTIALS_DIRECTORY") == "" {
 		// Look beside the configuration also for files that are missing or unreadable, so that
@@ -63,40 +60,18 @@ func (d *doctor) failFile(check string, err error, advice string) {
 	d.add(Fail, check, d.cannot("file", err.Error()), advice)
 }
 
-// checkServiceAccess warns if the systemd service's user cannot read a configured file. Paths
-// under $CREDENTIALS_DIRECTORY are skipped, because systemd reads those files as root. The
-// configuration's paths must not be resolved yet.
-func (d *doctor) checkServiceAccess() {
-	if d.User == nil {
+// failSecret is failFile for a secret. Root's file of mode 0600 does not help a service that reads
+// the file by itself.
+func (d *doctor) failSecret(file string, err error, advice string) {
+	if d.Service == nil || !d.Service.Unit.ReadsOwnSecrets() || errors.Is(err, fs.ErrPermission) {
+		d.failFile("keys", err, advice)
 		return
 	}
-	c := d.cfg
-	files := []string{c.Policy.File, c.Callback.SecretFile, c.SMPP.TLS.CertFile, c.SMPP.TLS.KeyFile, c.SMPP.TLS.ClientCA,
-		c.HTTP.TLS.CertFile, c.HTTP.TLS.KeyFile, c.HTTP.OIDC.ClientSecretFile, c.Notify.URLFile,
-		c.API.TLS.CertFile, c.API.TLS.KeyFile, c.Cluster.TLS.CertFile, c.Cluster.TLS.KeyFile, c.Cluster.TLS.CAFile}
-	for _, cred := range c.Credentials {
-		files = append(files, cred.File, cred.CAFile)
+	cure := d.sprintf("Run: %s", d.Service.shareCommand(file))
+	if !errors.Is(err, credfile.ErrOpen) {
+		cure = advice + "\n" + cure
 	}
-	for i, file := range files {
-		if file != "" && !filepath.IsAbs(file) {
-			files[i] = filepath.Join(filepath.Dir(d.File), file)
-		}
-	}
-	policy, _ := configs.ReadPolicySource(files[0]) // checkPolicy reports this error
-	files = append(append(files, d.File), policy.Files...)
-	slices.Sort(files)
-	groups, _ := d.User.GroupIds() // on error, only the primary group is used
-	groups = append(groups, d.User.Gid)
-	for _, file := range slices.Compact(files) {
-		var s syscall.Stat_t
-		if syscall.Stat(file, &s) != nil {
-			continue
-		}
-		byGroup := s.Mode&0o040 != 0 && slices.Contains(groups, fmt.Sprint(s.Gid))
-		if fmt.Sprint(s.Uid) != d.User.Uid && !byGroup && s.Mode&0o004 == 0 {
-			d.add(Warn, "configuration", d.sprintf("the service's user cannot read %s", file), d.sprintf("Run: chown %s %s", d.User.Username, file))
-		}
-	}
+	d.add(Fail, "keys", d.cannot("file", err.Error()), cure)
 }
 
 // checkPolicy validates the policy file and returns the remote endpoints that the policy uses.
@@ -179,39 +154,17 @@ func (d *doctor) reportCertificates(key string, set certificateSet, err error) {
 // base of that, and so on.
 type keyChain map[string]aliyun.Credentials
 
-// joinServiceGroups adds this process to the groups of the service's user. This requires root
-// privileges. The checks then accept the same secret files as the service does.
-//
-// The groups matter for a file that is owned by root and readable by its group. Package
-// credfile accepts such a file only if the process is in that group.
-func (d *doctor) joinServiceGroups() (leave func()) {
-	own, err := os.Getgroups()
-	if d.User == nil || err != nil {
-		return func() {}
-	}
-	groups := slices.Clone(own)
-	ids, _ := d.User.GroupIds() // on error, only the primary group is used
-	for _, id := range append(ids, d.User.Gid) {
-		if group, err := strconv.Atoi(id); err == nil {
-			groups = append(groups, group)
-		}
-	}
-	_ = syscall.Setgroups(groups) // on error, the process keeps its own groups
-	return func() { _ = syscall.Setgroups(own) }
-}
-
 // checkSecrets checks the node's secret files. It opens each entry of "credentials" separately,
 // so that all errors are reported.
 func (d *doctor) checkSecrets() map[string]keyChain {
-	defer d.joinServiceGroups()()
 	if _, err := nodefiles.CallbackSecret(d.cfg.Callback); err != nil {
-		d.failFile("keys", err, d.sprintf("Run: (umask 077; openssl rand -hex 24 > %s)", d.cfg.Callback.SecretFile))
+		d.failSecret(d.cfg.Callback.SecretFile, err, d.sprintf("Run: (umask 077; openssl rand -hex 24 > %s)", d.cfg.Callback.SecretFile))
 	}
 	if _, err := nodefiles.OIDCSecret(d.cfg.HTTP.OIDC); err != nil {
-		d.failFile("keys", err, d.sprintf("Save the client secret from the identity provider in %s, with mode 0600.", d.cfg.HTTP.OIDC.ClientSecretFile))
+		d.failSecret(d.cfg.HTTP.OIDC.ClientSecretFile, err, d.sprintf("Save the client secret from the identity provider in %s, with mode 0600.", d.cfg.HTTP.OIDC.ClientSecretFile))
 	}
 	if _, err := nodefiles.NotifyRobot(d.cfg.Notify); err != nil {
-		d.failFile("keys", err, d.sprintf("Save the URL of the group's robot in %s, with mode 0600.", d.cfg.Notify.URLFile))
+		d.failSecret(d.cfg.Notify.URLFile, err, d.sprintf("Save the URL of the group's robot in %s, with mode 0600.", d.cfg.Notify.URLFile))
 	}
 	chains := map[string]keyChain{}
 	for _, name := range slices.Sorted(maps.Keys(d.cfg.Credentials)) {
@@ -226,13 +179,13 @@ func (d *doctor) checkSecrets() map[string]keyChain {
 		chain, err := nodefiles.Credentials(entries, slog.New(slog.DiscardHandler))
 		switch {
 		case tencentErr != nil:
-			d.failFile("keys", tencentErr, d.sprintf("Write the SecretId and the SecretKey on two lines into %s, with mode 0600.", base.File))
+			d.failSecret(base.File, tencentErr, d.sprintf("Write the SecretId and the SecretKey on two lines into %s, with mode 0600.", base.File))
 		case loginErr != nil:
-			d.failFile("keys", loginErr, d.sprintf("Write system_id and password on two lines into %s, with mode 0600.", base.File))
+			d.failSecret(base.File, loginErr, d.sprintf("Write system_id and password on two lines into %s, with mode 0600.", base.File))
 		case err != nil && (base.File == "" || base.Source == "oidc"):
 			d.add(Warn, "keys", d.cannot("keys", err.Error()), d.sprintf("Run this command with the service's environment variables, or use `source: file`."))
 		case err != nil:
-			d.failFile("keys", err, d.sprintf("Save the AccessKey of a RAM user in %s, with mode 0600.", base.File))
+			d.failSecret(base.File, err, d.sprintf("Save the AccessKey of a RAM user in %s, with mode 0600.", base.File))
 		default:
 			chains[name] = chain
 			d.ok("keys", d.sprintf("credentials.%s can be loaded", name))

@@ -23,6 +23,7 @@ import (
 	"strconv"
 	"strings"
 
+	"smppbridge/cmd/smppctl/internal/unit"
 	"smppbridge/configs"
 	"smppbridge/configs/credfile"
 	"smppbridge/store"
@@ -56,7 +57,7 @@ func (c *Conflict) Error() string { return c.Path + " is in the way" }
 type Options struct {
 	Dir     string // an absolute path
 	Service bool   // the node runs under the package's systemd unit
-	Group   int    // the service's group, which may read the configuration and the policy
+	Group   int    // the service's group, which may read all files
 	Listen  string // the SMPP listener; empty = Host and the standard port
 	Host    string
 	Join    bool // a member sends the files
@@ -152,7 +153,7 @@ func (f *Folder) newConfig() ([]byte, error) {
 		return nil, fmt.Errorf("%q is not an address such as 0.0.0.0:2775", listen)
 	}
 	if f.Service {
-		return fmt.Appendf(nil, configText, "/var/lib/smppbridge", listen, "", ""), nil
+		return fmt.Appendf(nil, configText, unit.DataDir, listen, "", ""), nil
 	}
 	d := configs.DefaultNode()
 	if port == standardPort && !slices.ContainsFunc([]string{listen, d.HTTP.Listen, d.Cluster.Listen, d.Callback.Listen}, isTaken) {
@@ -222,7 +223,9 @@ func (f *Folder) Files(keyFile, policy []byte) (files []File, err error) {
 	case !bytes.Equal(old, keyFile):
 		return nil, &Conflict{"key", f.Path(KeyFile)}
 	default:
-		if _, err := credfile.ReadPrivate(f.Path(KeyFile), 0); err != nil { // A node would refuse its mode.
+		_, refused := credfile.ReadPrivate(f.Path(KeyFile), 0)
+		needsGroup := f.Service && unit.Installed().ReadsOwnSecrets()
+		if refused != nil || needsGroup { // Writing it again corrects its mode.
 			files = append(files, File{KeyFile, old, true})
 		}
 	}
@@ -251,7 +254,7 @@ func (f *Folder) Write(files []File) error {
 }
 
 func (f *Folder) write(file File) error {
-	if f.Service && !file.secret {
+	if f.Service {
 		return replaceFile(f.Path(file.Name), file.content, permissions{0o640, -1, f.Group})
 	}
 	return replaceFile(f.Path(file.Name), file.content, permissions{0o600, -1, -1})

@@ -66,13 +66,13 @@ func TestOnlyUntouchedFilesAreReplaced(t *testing.T) {
 	}
 }
 
-func TestServiceCanReadItsFilesButNotTheSecrets(t *testing.T) {
+func TestServiceCanReadItsFiles(t *testing.T) {
 	f := &Folder{Options: packageFolder(t), config: []byte("config")}
 	files, err := f.Files([]byte("id\nsecret\n"), []byte("policy"))
 	if err := errors.Join(err, f.Write(files)); err != nil {
 		t.Fatal(err)
 	}
-	for name, want := range map[string]os.FileMode{ConfigFile: 0o640, PolicyFile: 0o640, KeyFile: 0o600} {
+	for name, want := range map[string]os.FileMode{ConfigFile: 0o640, PolicyFile: 0o640, KeyFile: 0o640} {
 		if info, err := os.Stat(f.Path(name)); err != nil || info.Mode() != want {
 			t.Errorf("%s: %v, %v; want the mode %v", name, info, err, want)
 		}

@@ -15,6 +15,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"smppbridge/cmd/internal/policytext"
+	"smppbridge/cmd/internal/runas"
 	"smppbridge/configs"
 	"smppbridge/configs/certs"
 	"smppbridge/configs/credfile"
@@ -185,7 +186,7 @@ func (m *Member) Write() error {
 	for _, file := range m.pending {
 		p := public
 		if file.secret {
-			p.mode = 0o600
+			p = m.secretPermissions(public)
 		}
 		if err := replaceFile(m.path(file.Name), file.content, p); err != nil {
 			return err
@@ -197,6 +198,14 @@ func (m *Member) Write() error {
 		}
 	}
 	return replaceFile(target, []byte(m.text), public)
+}
+
+// secretPermissions returns the permissions of a new secret, given those of the configuration.
+func (m *Member) secretPermissions(config permissions) permissions {
+	if service, err := runas.Lookup(runas.ServiceUser); err == nil && m.Service && os.Geteuid() == 0 {
+		return permissions{0o640, 0, service.Group}
+	}
+	return permissions{0o600, config.user, config.group}
 }
 
 // listenAddr returns the address on which a node listens for its advertised one. A host name, or an

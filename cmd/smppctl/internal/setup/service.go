@@ -8,6 +8,8 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
+
+	"smppbridge/cmd/smppctl/internal/unit"
 )
 
 const dropInDir = "/etc/systemd/system/smppbridged.service.d"
@@ -19,15 +21,13 @@ LoadCredential=%[1]s:%[2]s
 SetCredential=%[1]s:missing
 `
 
-// HasSystemd reports whether systemd manages this machine.
-func HasSystemd() bool {
-	_, err := os.Stat("/run/systemd/system")
-	return err == nil
-}
-
-// Systemctl runs a command of systemctl on the service, after a reload of the units.
-func Systemctl(ctx context.Context, command ...string) error {
-	for _, args := range [][]string{{"daemon-reload"}, append(command, "smppbridged")} {
+// Systemctl runs commands of systemctl on the service, after a reload of the units.
+func Systemctl(ctx context.Context, commands ...string) error {
+	calls := [][]string{{"daemon-reload"}}
+	for _, command := range commands {
+		calls = append(calls, []string{command, "smppbridged"})
+	}
+	for _, args := range calls {
 		if out, err := exec.CommandContext(ctx, "systemctl", args...).CombinedOutput(); err != nil {
 			return fmt.Errorf("systemctl %s: %w: %s", strings.Join(args, " "), err, bytes.TrimSpace(out))
 		}
@@ -37,7 +37,7 @@ func Systemctl(ctx context.Context, command ...string) error {
 
 // ServiceRuns reports whether the service is active.
 func ServiceRuns(ctx context.Context) bool {
-	return HasSystemd() && exec.CommandContext(ctx, "systemctl", "is-active", "--quiet", "smppbridged").Run() == nil
+	return unit.HasSystemd() && exec.CommandContext(ctx, "systemctl", "is-active", "--quiet", "smppbridged").Run() == nil
 }
 
 // passCredentials writes a drop-in for each secret among the files that the unit does not pass.

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"net"
-	"os/user"
 	"slices"
 	"strings"
 	"time"
@@ -14,12 +13,13 @@ import (
 
 	"smppbridge/cluster/raftlog"
 	"smppbridge/cmd/internal/ntp"
+	"smppbridge/cmd/internal/runas"
 	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/cmd/smppctl/internal/doctor"
 )
 
 // ServiceConfig is the configuration of the packaged service.
-const ServiceConfig = "/etc/smppbridge/smppbridged.yaml"
+const ServiceConfig = runas.ServiceConfig
 
 const doctorTimeout = 5 * time.Second
 
@@ -29,6 +29,7 @@ Each problem comes with advice. The node may be running or not. Only --send send
 
 FILE defaults to ` + ServiceConfig + `. If CREDENTIALS_DIRECTORY is not set,
 the command looks for the service's secrets beside FILE. Use sudo for access to the secrets.
+For the default FILE, the command also tries each file and folder as the service's user.
 
 The command exits with 1 if a check fails. Warnings do not change the exit code.
 
@@ -85,9 +86,8 @@ func NewDoctor() *cobra.Command {
 
 func doctorOptions(file string) doctor.Options {
 	o := doctor.Options{File: file, Timeout: doctorTimeout, LookupHost: net.DefaultResolver.LookupHost, FreeBytes: raftlog.FreeBytes, Synchronized: ntp.Synchronized}
-	if file == ServiceConfig {
-		// The error is ignored. If the system user does not exist, o.User stays nil.
-		o.User, _ = user.Lookup("smppbridge")
+	if runas.IsServiceConfig(file) {
+		o.Service = doctor.InstalledService()
 	}
 	return o
 }
@@ -102,7 +102,7 @@ func PrintChecks(cmd *cobra.Command, findings []doctor.Finding, asJSON bool) err
 	for _, f := range findings {
 		lines := strings.Split(f.Text, "\n")
 		if f.Result != doctor.OK {
-			lines = append(lines, "-> "+f.Advice)
+			lines = append(lines, strings.Split("-> "+f.Advice, "\n")...)
 		}
 		result, check := words.Word("doctor.result."+f.Result, f.Result), words.Word("doctor.check."+f.Check, f.Check)
 		for _, line := range lines {

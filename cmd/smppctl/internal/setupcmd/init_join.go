@@ -18,6 +18,7 @@ import (
 	"smppbridge/cmd/smppctl/internal/doctor"
 	"smppbridge/cmd/smppctl/internal/enroll"
 	"smppbridge/cmd/smppctl/internal/setup"
+	"smppbridge/cmd/smppctl/internal/unit"
 )
 
 const joinWithin = time.Hour
@@ -143,11 +144,11 @@ func (s *firstSetup) install(ctx context.Context, folder *setup.Folder, files []
 		s.say("join.clients", nodefiles.ReachableAddr(addr))
 	}
 	s.saySocket(folder)
-	if !folder.Service || !setup.HasSystemd() {
+	if !folder.Service || !unit.HasSystemd() {
 		s.say("start", DaemonProgram()+" run --config "+cli.ShellWord(folder.Path(setup.ConfigFile)))
 		return false, nil
 	}
-	if err := setup.Systemctl(ctx, "enable", "--now"); err != nil {
+	if err := setup.Systemctl(ctx, "enable", "start"); err != nil {
 		return false, fmt.Errorf("%w\n%s", err, cli.Translate(s.Cmd, "cluster.see_log"))
 	}
 	s.say("join.started")

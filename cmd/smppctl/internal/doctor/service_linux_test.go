@@ -1,0 +1,93 @@
+package doctor
+
+import (
+	"cmp"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"smppbridge/cmd/internal/runas"
+	"smppbridge/cmd/smppctl/internal/unit"
+)
+
+const serviceFolder = `
+mkdir -p data/raft policy log
+touch key secret data/raft/lock policy/a.yaml log/messages.log
+cat >node.yaml <<END
+data_dir: $PWD/data
+policy: {file: policy}
+message_log: {file: $PWD/log/messages.log}
+callback: {secret_file: secret}
+credentials: {default: {source: file, file: \$CREDENTIALS_DIRECTORY/key}}
+END
+chmod -R a+rwX .
+`
+
+// The modes also shut out a file's owner, so an ordinary user can play the service.
+func TestFilesAreTriedAsTheService(t *testing.T) {
+	for _, tt := range []struct {
+		systemd      int
+		unit, damage string
+		running      bool
+		want         string // the start of the only finding
+	}{
+		{systemd: 219},
+		{systemd: 219, damage: "chmod 0 key", want: "fail cannot read ./key Run: chown root:"},
+		{systemd: 247, damage: "chmod 0 key"},
+		{systemd: 247, damage: "chmod 0 secret", want: "fail cannot read ./secret"},
+		{systemd: 0, damage: "chmod 0 secret key", want: "warn cannot read ./secret"},
+		{systemd: 247, unit: "LoadCredential=other", want: "fail cannot read $CREDENTIALS_DIRECTORY/key Run `systemctl edit"},
+		{systemd: 219, damage: "chmod 111 policy", want: "fail cannot read ./policy Run: chgrp"},
+		{systemd: 219, damage: "chmod 555 data", want: "fail cannot write ./data Use a folder"},
+		{systemd: 219, damage: "rm -r data"},
+		{systemd: 219, damage: "rm -r data; chmod 555 .", want: "fail cannot write ./data Use a folder"},
+		{systemd: 219, damage: "chmod 444 data/raft/lock", want: "fail cannot write ./data/raft/lock Run: chown -R sms: ./data/ "},
+		{systemd: 219, damage: "chmod 444 data/raft/lock", running: true, want: "warn cannot write ./data/raft/lock"},
+		{systemd: 219, damage: "mv data/raft .; ln -s ../raft data; chmod 444 raft/lock", want: "fail cannot write ./data/raft/lock Run: chown -R sms: ./data/raft/ "},
+		{systemd: 219, damage: "mkdir -m 0 data/lost+found"},
+		{systemd: 219, damage: "chmod 444 log/messages.log", want: "warn cannot write ./log/messages.log"},
+		{systemd: 232, unit: "ProtectSystem=strict\nReadWritePaths=./log", want: "fail cannot write ./data Run `systemctl edit"},
+	} {
+		dir, err := os.MkdirTemp("/tmp", "doctor") // Another user cannot enter t.TempDir.
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(func() { shell(t, dir, `chmod -R u+rwX . && rm -r "$PWD"`) })
+		shell(t, dir, serviceFolder+tt.damage)
+		d := doctor{Options: Options{File: filepath.Join(dir, "node.yaml"), Service: &Service{
+			Unit:     unit.Parse(fmt.Sprint("systemd ", tt.systemd), strings.ReplaceAll(tt.unit, "./", dir+"/")),
+			User:     runas.User{ID: cmp.Or(os.Geteuid(), 65534), Group: 65534},
+			UserName: "sms",
+		}}}
+		if d.Service.User.Try(func() {}) != nil {
+			t.Skip("root cannot become another user here")
+		}
+		if !d.checkConfiguration() {
+			t.Fatal(d.findings)
+		}
+		if tt.running {
+			d.running.DataDir = d.cfg.DataDir
+		}
+		d.findings = nil
+		d.checkService()
+		got := ""
+		for _, f := range d.findings {
+			got += strings.NewReplacer(dir, ".", "the service's user ", "").Replace(fmt.Sprintln(f.Result, f.Text, f.Advice))
+		}
+		if len(d.findings) != min(len(tt.want), 1) || !strings.HasPrefix(got, tt.want) {
+			t.Errorf("%+v: got %q", tt, got)
+		}
+	}
+}
+
+func shell(t *testing.T, dir, script string) {
+	t.Helper()
+	cmd := exec.Command("sh", "-ec", script)
+	cmd.Dir = dir
+	if out, err := cmd.CombinedOutput(); err != nil {
+		t.Fatalf("%s: %v\n%s", script, err, out)
+	}
+}

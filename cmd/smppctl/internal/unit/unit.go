@@ -1,0 +1,140 @@
+// Package unit tells how this machine's systemd runs the packaged service.
+package unit
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+)
+
+// These are the first versions of systemd with a feature.
+const (
+	strictSince      = 232 // ProtectSystem=strict
+	directoriesSince = 235 // StateDirectory and LogsDirectory
+	credentialsSince = 247 // LoadCredential
+)
+
+// These are the folders of the shipped unit.
+const (
+	DataDir = "/var/lib/smppbridge"
+	LogsDir = "/var/log/smppbridge"
+)
+
+// A Unit holds the settings of the service's unit and drop-ins.
+type Unit struct {
+	Systemd  int                 // its version; 0 without systemd
+	settings map[string][]string // the words of each directive; empty if systemd does not show the unit
+}
+
+// HasSystemd reports whether systemd manages this machine.
+func HasSystemd() bool {
+	_, err := os.Stat("/run/systemd/system")
+	return err == nil
+}
+
+// Installed asks systemctl for the unit. If a command fails, its part stays unknown.
+func Installed() Unit {
+	if !HasSystemd() {
+		return Unit{}
+	}
+	version, _ := exec.Command("systemctl", "--version").Output()
+	text, _ := exec.Command("systemctl", "cat", "smppbridged.service").Output()
+	return Parse(string(version), string(text))
+}
+
+// Parse reads the output of "systemctl --version" and "systemctl cat".
+func Parse(version, text string) Unit {
+	u := Unit{settings: map[string][]string{}}
+	_, _ = fmt.Sscanf(version, "systemd %d", &u.Systemd) // It stays 0 after an error.
+	for line := range strings.Lines(strings.NewReplacer("\\\n", " ", `"`, "").Replace(text)) {
+		key, value, _ := strings.Cut(line, "=") // A comment gives a key that is never asked for.
+		key = strings.TrimSpace(key)
+		if words := strings.Fields(value); len(words) > 0 {
+			u.settings[key] = append(u.settings[key], words...)
+		} else {
+			delete(u.settings, key)
+		}
+	}
+	return u
+}
+
+// Value returns the value of a directive that has only one, or "".
+func (u Unit) Value(key string) string {
+	if words := u.settings[key]; len(words) > 0 {
+		return words[len(words)-1]
+	}
+	return ""
+}
+
+// Words returns the values of directives that hold lists.
+func (u Unit) Words(keys ...string) (words []string) {
+	for _, key := range keys {
+		words = append(words, u.settings[key]...)
+	}
+	return words
+}
+
+// ReadsOwnSecrets reports whether systemd is too old to pass secrets. The node then takes
+// $CREDENTIALS_DIRECTORY for the folder of its configuration.
+func (u Unit) ReadsOwnSecrets() bool { return u.Systemd != 0 && u.Systemd < credentialsSince }
+
+// Omits reports whether the unit passes secrets, but none of that name.
+func (u Unit) Omits(credential string) bool {
+	passed := u.Words("LoadCredential", "LoadCredentialEncrypted", "SetCredential", "SetCredentialEncrypted", "ImportCredential")
+	return len(passed) > 0 && !slices.ContainsFunc(passed, func(word string) bool {
+		name, _, _ := strings.Cut(word, ":")
+		matches, _ := filepath.Match(name, credential)
+		return matches || strings.HasPrefix(credential, name+"_") // The files of a folder get this prefix.
+	})
+}
+
+// Managed returns the folder around path that systemd creates for the service, or "". If such a
+// folder has another owner, systemd gives it to the service with all its content.
+func (u Unit) Managed(path string) string {
+	if u.Systemd < directoriesSince {
+		return ""
+	}
+	dirs := []string{DataDir, LogsDir}
+	for key, parent := range map[string]string{"StateDirectory": "/var/lib", "LogsDirectory": "/var/log"} {
+		for _, name := range u.Words(key) {
+			dirs = append(dirs, filepath.Join(parent, name), filepath.Join(parent, "private", name))
+		}
+	}
+	return around(path, dirs...)
+}
+
+// Hides reports whether the sandbox hides path from the service.
+func (u Unit) Hides(path string) bool {
+	inHome := u.Value("ProtectHome") == "yes" && around(path, "/home", "/root") != ""
+	inTemp := u.Value("PrivateTmp") == "yes" && around(path, "/tmp", "/var/tmp") != ""
+	return (inHome || inTemp) && !u.lists(path, "BindPaths", "BindReadOnlyPaths")
+}
+
+// Protects reports whether the sandbox makes path read-only for the service.
+func (u Unit) Protects(path string) bool {
+	level := u.Value("ProtectSystem")
+	everything := level == "strict" && u.Systemd >= strictSince
+	system := (level == "strict" || level == "full") && around(path, "/usr", "/etc") != ""
+	writable := u.Managed(path) != "" || u.lists(path, "ReadWritePaths", "ReadWriteDirectories", "BindPaths")
+	return (everything || system) && !writable
+}
+
+// lists reports whether one of the directives names path, or a folder around it.
+func (u Unit) lists(path string, keys ...string) bool {
+	return slices.ContainsFunc(u.Words(keys...), func(word string) bool {
+		return around(path, strings.Split(strings.TrimLeft(word, "-+"), ":")...) != ""
+	})
+}
+
+// around returns the first of the folders that is or contains path, or "".
+func around(path string, dirs ...string) string {
+	for _, dir := range dirs {
+		if relative, err := filepath.Rel(dir, path); err == nil && filepath.IsLocal(relative) {
+			return dir
+		}
+	}
+	return ""
+}
