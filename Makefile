@@ -54,6 +54,7 @@ RELEASES := $(shell awk '/^[0-9a-f]/ { print $$1 }' cmd/internal/e2e/releasedtes
 # The commit that cluster-test upgrades from. It is empty in a copy without that history: then no upgrade is played.
 RELEASED ?= $(shell git cat-file -e '$(firstword $(RELEASES))^{commit}' 2>/dev/null && echo $(firstword $(RELEASES)))
 RELEASED_DAEMON = $(RELEASED:%=$(BIN)/released/%/smppbridged)
+RELEASED_PACKAGE = $(if $(RELEASED),$(BIN)/released/$(lastword $(RELEASES)).deb)
 # These tests read what releases wrote, or prove that the lists of routes and metrics describe the code.
 RELEASED_TESTS = -run '^Test(Released(Files|Admin)|Golden|Metrics$$)|OpenAPI' \
 	./store ./store/journal ./bridge/httpapi ./cmd/internal/adminapi ./cmd/smppbridged
@@ -84,9 +85,7 @@ go-version:
 PREBUILT = $(and $(wildcard $(BIN)/smppbridged),$(or $(SUDO_USER),$(shell command -v $(GO) >/dev/null || echo no Go)))
 install: $(if $(PREBUILT),,build)
 	systemd/package/install.sh $(BIN) '$(DESTDIR)$(PREFIX)'
-ifeq ($(filter /usr /usr/local,$(PREFIX)),)
-	sed 's|^ExecStart=|&$(PREFIX)/bin/|' systemd/smppbridged.service >'$(DESTDIR)$(PREFIX)/lib/systemd/system/smppbridged.service'
-endif
+	sed 's|^ExecStart=/usr/local|ExecStart=$(PREFIX)|' systemd/smppbridged.service >'$(DESTDIR)$(PREFIX)/lib/systemd/system/smppbridged.service'
 	@echo "Next, as root: $(PREFIX)/share/smppbridge/setup"
 
 # The result is thrown away, so the compiler need not optimise it.
@@ -103,12 +102,13 @@ image: go-version
 	GO='$(GO)' ENGINE='$(ENGINE)' systemd/package/image.sh
 
 # "BOX FOLDER COMMAND" must run COMMAND as root in a throwaway Debian 12 with systemd, in a copy of FOLDER.
-package-test: package $(RELEASED_DAEMON)
+package-test: package $(RELEASED_DAEMON) $(RELEASED_PACKAGE)
 	$(if $(BOX),,$(error BOX is not set; see the comment in the Makefile))
 	rm -rf $(BIN)/box && mkdir $(BIN)/box
 	cp $(BIN)/dist/*_amd64.deb $(BIN)/aliyunsim systemd/package/test* $(BIN)/box/
 ifneq ($(RELEASED),)
 	install -D $(RELEASED_DAEMON) $(BIN)/box/released/smppbridged
+	cp $(RELEASED_PACKAGE) $(BIN)/box/released/smppbridge.deb
 	git show $(RELEASED):systemd/smppbridged.service >$(BIN)/box/released/smppbridged.service
 endif
 	$(BOX) $(BIN)/box ./test.sh
@@ -158,6 +158,12 @@ $(BIN)/released/%/smppbridged:
 	dir=$$(mktemp -d) && trap 'rm -rf "$$dir"' EXIT && git archive $* | tar -x -C "$$dir" \
 		&& $(FASTGO) build -C "$$dir" -o $(abspath $(@D)).new/ $$(cd "$$dir" && ls -d $(addprefix ./cmd/,$(PROGRAMS)) 2>/dev/null)
 	rm -rf $(@D) && mv $(@D).new $(@D)
+
+# A release's own script packages it.
+$(BIN)/released/%.deb: $(BIN)/released/%/smppbridged
+	dir=$$(mktemp -d) && trap 'rm -rf "$$dir"' EXIT && git archive $* | tar -x -C "$$dir" && cp -r $(<D) "$$dir/bin" \
+		&& (cd "$$dir" && GO='$(GO)' VERSION= systemd/package/build.sh amd64) && mv "$$dir"/bin/dist/*.deb $@
+.PRECIOUS: $(BIN)/released/%/smppbridged
 
 run: build
 	$(BIN)/smppbridged dev

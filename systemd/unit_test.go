@@ -70,7 +70,7 @@ func seconds(t *testing.T, settings map[string][]string, key string) time.Durati
 func TestUnitStartsWhatIsDocumented(t *testing.T) {
 	s := parseUnit(t)
 	want := map[string]string{
-		"ExecStart":              "smppbridged run --config /etc/smppbridge/smppbridged.yaml",
+		"ExecStart":              "/usr/local/bin/smppbridged run --config /etc/smppbridge/smppbridged.yaml",
 		"Type":                   "notify",
 		"Restart":                "on-failure",
 		"StateDirectory":         "smppbridge",
@@ -137,7 +137,7 @@ func installed(t *testing.T) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	unit := strings.Replace(string(b), "ExecStart=smppbridged", "ExecStart=/bin/true", 1)
+	unit := strings.Replace(string(b), "ExecStart=/usr/local/bin/smppbridged", "ExecStart=/bin/true", 1)
 	path := filepath.Join(t.TempDir(), unitFile)
 	if err := os.WriteFile(path, []byte(unit), 0o644); err != nil {
 		t.Fatal(err)

@@ -21,7 +21,7 @@ func startMessageLog(n *node) {
 		return
 	}
 	dir, _, _ := strings.Cut(os.Getenv("LOGS_DIRECTORY"), ":") // systemd sets this variable, and may list several directories.
-	dir = cmp.Or(dir, filepath.Join(n.opts.DataDir, "log"))
+	dir = cmp.Or(dir, os.Getenv("SMPPBRIDGE_LOGS_DIRECTORY"), filepath.Join(n.opts.DataDir, "log")) // The unit sets the second.
 	cfg.File = cmp.Or(cfg.File, filepath.Join(dir, "messages.log"))
 	lines := messagelog.New(messagelog.Options{MessageLog: cfg, Log: n.log, Registerer: n.registry,
 		TraceID: func(m *store.FinalMessage) string { return n.spans.TraceID(m.Number) }})

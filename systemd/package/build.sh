@@ -17,8 +17,11 @@ for ARCH; do
 	GO=$GO CGO_ENABLED=0 GOOS=linux GOARCH=$ARCH systemd/package/licenses.sh "bin/$ARCH/licenses"
 	systemd/package/install.sh "bin/$ARCH" bin/stage bin
 	find bin/stage -exec touch -d "@$SOURCE_DATE_EPOCH" {} +
+	tar -C bin/stage --sort=name --owner=0 --group=0 -czf "bin/dist/smppbridge_${VERSION}_linux_$ARCH.tar.gz" bin lib share
+	unit=bin/stage/lib/systemd/system/smppbridged.service
+	sed -i 's|^ExecStart=/usr/local|ExecStart=/usr|' $unit
+	touch -d "@$SOURCE_DATE_EPOCH" $unit
 	for format in deb rpm; do
 		"$GO" run $nfpm package --config systemd/package/nfpm.yaml --packager $format --target bin/dist/
 	done
-	tar -C bin/stage --sort=name --owner=0 --group=0 -czf "bin/dist/smppbridge_${VERSION}_linux_$ARCH.tar.gz" bin lib share
 done

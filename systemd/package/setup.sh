@@ -1,12 +1,16 @@
 #!/bin/sh
-# Completes an installation or an upgrade: creates the user and the missing files in
+# Completes an installation or an upgrade: creates the user, its folders and the missing files in
 # /etc/smppbridge, and restarts a running node. It never changes an existing configuration file.
 set -eu
+umask 022
 share=$(cd "$(dirname "$0")" && pwd)
 prefix=${share%/share/smppbridge}
 etc=/etc/smppbridge
+shipped=$prefix/lib/systemd/system/smppbridged.service
 
 has_systemd() { [ -d /run/systemd/system ]; }
+systemd_before() { [ "$(systemctl --version 2>/dev/null | sed -n '1s/^systemd \([0-9]*\).*/\1/p')" -lt "$1" ] 2>/dev/null; }
+share_secret() { chgrp smppbridge "$1" && chmod g+r "$1"; }
 
 running=false
 if has_systemd; then
@@ -31,7 +35,44 @@ if [ ! -e $etc/smppbridged.yaml ]; then
 fi
 if [ ! -e $etc/callback_secret ]; then
 	(umask 077 && { od -An -N24 -tx1 /dev/urandom | tr -d ' \n' && echo; } >$etc/callback_secret)
+	share_secret $etc/callback_secret
 fi
+# Without LoadCredential, the node reads its secrets by itself. With it, their mode stays, because
+# "smppctl config check" of 0.9.0 refuses 0640.
+if systemd_before 247; then
+	named=$(sed 's/^ *#.*//' $etc/smppbridged.yaml | grep -ao 'CREDENTIALS_DIRECTORY/[A-Za-z0-9_.-]*' | cut -d/ -f2)
+	for name in access_key callback_secret $named; do
+		case $(stat -Lc %U:%a "$etc/$name" 2>/dev/null) in root:[46]00) share_secret "$etc/$name" ;; esac
+	done
+fi
+
+# make_folder FOLDER MODE does the work of StateDirectory and LogsDirectory.
+make_folder() {
+	folder=$1/
+	[ -d "$folder" ] || install -d -m "$2" -o smppbridge -g smppbridge "$folder"
+	if ! $running && [ "$(stat -c %U "$folder")" = root ]; then chown -R smppbridge: "$folder"; fi
+}
+if systemd_before 235; then
+	make_folder /var/lib/smppbridge 0700
+	make_folder /var/log/smppbridge 0750
+fi
+
+# A tarball can be unpacked anywhere, so the unit may name another program.
+program=$(printf '%s\n' "$prefix/bin/smppbridged" | sed 's/.* .*/"&"/')
+if ! grep -qF "ExecStart=$program run" "$shipped"; then
+	sed -i "s|^ExecStart=.* run |ExecStart=$(printf '%s\n' "$program" | sed 's/[|&]/\\&/g') run |" "$shipped"
+fi
+# systemd finds a unit only below /usr and /usr/local. Another prefix needs a copy, because 219 cannot enable a link.
+copy=/usr/local/lib/systemd/system/smppbridged.service
+mark='# setup made this copy, and replaces it.'
+if grep -qsxF "$mark" $copy; then rm $copy; fi
+if [ "$prefix" != /usr ] && [ ! -e $copy ]; then
+	mkdir -p ${copy%/*}
+	{ echo "$mark" && cat "$shipped"; } >$copy
+fi
+case $prefix/ in /home/* | /root/* | /tmp/* | /var/tmp/*)
+	echo "Warning: the service cannot see $prefix. Install below /usr/local or /opt."
+esac
 
 # Programs from an installation by hand would hide the package's. They are kept under another name.
 # A link takes their place, because a unit or a script may have their path.
@@ -44,8 +85,8 @@ for program in smppbridged smppctl; do
 	fi
 done
 # A unit from an installation by hand may have local changes, so it stays.
-for unit in /etc/systemd/system/smppbridged.service /usr/local/lib/systemd/system/smppbridged.service; do
-	if [ -f $unit ] && ! cmp -s $unit "$prefix/lib/systemd/system/smppbridged.service"; then
+for unit in /etc/systemd/system/smppbridged.service $copy; do
+	if [ -f $unit ] && ! grep -vxF "$mark" $unit | cmp -s - "$shipped"; then
 		echo "Warning: $unit hides the new unit. Move your changes into a drop-in, remove the file, and run:"
 		echo "    systemctl reenable smppbridged && systemctl restart smppbridged"
 	fi

@@ -1,7 +1,7 @@
 #!/bin/bash
 # Tests the .deb under a real systemd. It changes the system, so "make package-test" runs it in a
 # throwaway Debian machine. The current folder has the package, aliyunsim and the files test_*.
-# If it also has the released daemon and unit, the test upgrades an installation by hand.
+# If it also has the folder "released", the test upgrades the newest release's package and an installation by hand.
 set -Eeuo pipefail
 trap 'echo "FAIL in line $LINENO: $BASH_COMMAND"; journalctl -u smppbridged -o cat | grep -v \"session\" | tail -n 25' ERR
 etc=/etc/smppbridge
@@ -14,6 +14,7 @@ port_closed() { ! (: </dev/tcp/127.0.0.1/2775) 2>/dev/null; }
 logged() { journalctl -u smppbridged -o cat | grep "$1"; }
 restarted() { [ "$(property MainPID)" != "$1" ] && ready; }
 binds_above() { [ "$(grep -c ok binds.log)" -gt "$1" ]; }
+remove_data() { rm -rf /var/{lib,log}/{,private/}smppbridge; }
 
 wait_for() {
 	local deadline=$((SECONDS + 120))
@@ -75,7 +76,7 @@ cp $etc/policy.yaml start-policy.yaml
 printf 'AccessKey ID,AccessKey Secret\nsim-key,sim-secret\n' >AccessKey.csv
 smppctl init --key-file AccessKey.csv --account bank-otp --sign 速通银行 --yes --endpoint 127.0.0.1:18080 --plain | tee init.log
 SMPP_PASSWORD=$(sed -n 's/.*, password \([A-Z0-9]*\) .*/\1/p' init.log)
-[ "$(stat -c %a:%G $etc/policy.yaml):${#SMPP_PASSWORD}" = 640:smppbridge:8 ]
+[ "$(stat -c %a:%U:%G $etc/* | uniq):${#SMPP_PASSWORD}" = 640:root:smppbridge:8 ]
 # The limits must allow all binds that queue up during a restart on a slow machine.
 sed -i 's/^smpp:/&\n  max_unbound_per_address: 1000/' $etc/smppbridged.yaml
 sed -i 's/^    sign_name:/    binds: 1000\n&/' $etc/policy.yaml
@@ -117,6 +118,7 @@ systemctl start systemd-journald.service
 step "stop closes the port"
 systemctl stop smppbridged
 port_closed
+smppctl doctor --offline >/dev/null
 
 . ./test_cluster.sh
 
@@ -126,14 +128,35 @@ dpkg --purge smppbridge
 port_closed
 ls /var/lib/smppbridge/state.db $etc/policy.yaml
 
+dpkg -x smppbridge_*.deb unpacked
+chown root: $etc/access_key $etc/callback_secret
+chmod 0600 $etc/access_key $etc/callback_secret
+if [ -d released ]; then
+	step "upgrade from the newest release, and go back"
+	remove_data
+	echo 'cluster: {hold_version: true}' >>$etc/smppbridged.yaml
+	dpkg -i released/smppbridge.deb >/dev/null
+	systemctl enable --now smppbridged
+	send
+	for package in smppbridge_*.deb released/smppbridge.deb; do
+		under_binds ok dpkg -i "$package"
+		smppctl config check $etc/smppbridged.yaml
+		smppctl where 0000000001 | grep DELIVERED
+		send
+	done
+	dpkg --purge smppbridge
+	sed -i /hold_version/d $etc/smppbridged.yaml
+fi
+
+. ./test_old_systemd.sh
+
 if [ -d released ]; then
 	step "install over the first release, installed by hand"
-	rm -rf /var/lib/smppbridge /var/lib/private/smppbridge /var/log/smppbridge /var/log/private/smppbridge
+	remove_data
 	userdel smppbridge
 	chmod 0644 $etc/*.yaml
 	# The first release gets the start policy, without the keys that it does not know.
 	printf 'sim-key\nsim-secret\n' >$etc/access_key
-	dpkg -x smppbridge_*.deb unpacked
 	sed -e '/newest_only/d; /ton_1/d' -e "s|HASH .*|$(echo "$SMPP_PASSWORD" | unpacked/usr/bin/smppctl hash-password)|" \
 		-e 's/SMS_271530001/SMS_100000001/; s/有效。/有效，请勿泄露。/' \
 		-e 's/dysmsapi.aliyuncs.com/"127.0.0.1:18080", plain: true/' start-policy.yaml >$etc/policy.yaml

@@ -36,7 +36,7 @@ for n in 2 3; do
 done
 wait $add
 wait_for smppctl cluster status --check
-[ "$(stat -c %a:%G $etc/smppbridged.yaml $etc/cluster.crt | uniq):$(stat -c %a:%U $etc/cluster_key)" = 640:smppbridge:600:root ]
+[ "$(stat -c %a:%G $etc/smppbridged.yaml $etc/cluster.crt $etc/cluster_key | uniq)" = 640:smppbridge ]
 
 step "the others send the waiting message after kill -9"
 kill -9 "$(property MainPID)"
@@ -58,6 +58,7 @@ smppctl init --join <token
 wait $add
 wait_for smppctl cluster status --check
 systemctl is-enabled smppbridged
+[ "$(stat -c %a:%U:%G $etc/* | uniq)" = 640:root:smppbridge ]
 send
 
 kill "${others[@]}"
