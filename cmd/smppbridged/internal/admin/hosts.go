@@ -4,6 +4,8 @@ import (
 	"net"
 	"net/http"
 	"net/netip"
+	"net/url"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -36,8 +38,30 @@ func GuardHosts(cfg configs.HTTP, h, otherSite http.Handler) http.Handler {
 				"%q is not a name of this listener: use its IP address, or set this name in http.listen or http.names", r.Host))
 			return
 		}
-		guarded.ServeHTTP(w, r)
+		guarded.ServeHTTP(w, withOrigin(r))
 	})
+}
+
+// oldFirefox matches the User-Agent of Firefox before version 70.
+var oldFirefox = regexp.MustCompile(`Gecko/.* Firefox/[1-6]\d\.`)
+
+// withOrigin takes the Origin of an old Firefox's form from the Referer. That browser sends neither
+// Origin nor Sec-Fetch-Site, so another site's form would pass as the request of a script.
+func withOrigin(r *http.Request) *http.Request {
+	lacksOrigin := r.Method == http.MethodPost && r.Header.Get("Origin") == "" && oldFirefox.MatchString(r.UserAgent())
+	// No form has these headers.
+	isScript := strings.HasPrefix(r.Header.Get("Authorization"), "Bearer ") ||
+		strings.HasPrefix(r.Header.Get("Content-Type"), "application/json")
+	if !lacksOrigin || isScript {
+		return r
+	}
+	origin := "null"
+	if page, err := url.Parse(r.Referer()); err == nil && page.Host != "" {
+		origin = page.Scheme + "://" + page.Host
+	}
+	r = r.Clone(r.Context())
+	r.Header.Set("Origin", origin)
+	return r
 }
 
 // isOwnHost reports whether a Host header refers to this listener. The argument "own" is the
