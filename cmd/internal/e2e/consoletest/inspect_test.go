@@ -114,6 +114,7 @@ func TestInspectionFindsFaults(t *testing.T) {
 		"top bar":        `<header class="top"><button class="go">Find</button></header>`,
 		"no colour":      `<span class="badge"><svg class="i"></svg>up</span>`,
 		"no shape":       `<span class="badge ok">up</span>`,
+		"no margin":      `<p style="display: flex; gap: 8px"><b>up</b><b>down</b></p>`,
 		"no word":        `<span class="badge ok"><svg class="i"></svg></span>`,
 		"in a menu":      `<details class="menu"><form action="/pause"></form></details>`,
 		"first screen":   `<section class="verdict"><h1>Lost</h1><p style="height: 768px"></p><a class="go">Cure</a></section>`,

@@ -20,6 +20,17 @@
     faults.push(`${form.getAttribute('action')} is hidden in a menu`)
   }
 
+  // Stylelint cannot tell the gap of a flex box from that of a grid. Chromium 69 has only the latter.
+  const margins = [...document.styleSheets].flatMap(sheet => [...sheet.cssRules])
+    .filter(rule => rule.conditionText === 'not (inset: 0)').flatMap(rule => [...rule.cssRules])
+  for (const item of shown('body :first-child')) {
+    const {display, columnGap} = getComputedStyle(item.parentElement)
+    const hasFlexGap = display.endsWith('flex') && parseFloat(columnGap) > 0
+    if (hasFlexGap && !margins.some(rule => item.matches(rule.selectorText))) {
+      faults.push(`the gap in ${name(item.parentElement)} has no margin for old browsers`)
+    }
+  }
+
   // An open panel may push the rest of the page down.
   if (shown('.act[open]').length === 0) {
     for (const part of shown('.verdict :is(h1, h2, .go, .ask), .next .go')) {
