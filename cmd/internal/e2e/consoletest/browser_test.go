@@ -44,6 +44,8 @@ type browser struct {
 	width   int64       // of the window
 	saved   int         // number of saved pictures
 	failing atomic.Bool // the test opens error pages
+
+	brokenScript atomic.Bool // the test causes a syntax error
 }
 
 // inBothLanguages runs task twice: in English with the light theme, and in Chinese with the
@@ -87,9 +89,12 @@ func startBrowser(t *testing.T, language string) *browser {
 	return b
 }
 
-// expects reports whether a message of the browser only names the status of a page that has to fail.
+// expects reports whether a message of the browser only names a failure that the test has caused.
 // A form with a mistake comes back with the status 400.
 func (b *browser) expects(message string) bool {
+	if strings.Contains(message, "SyntaxError") {
+		return b.brokenScript.Load()
+	}
 	return strings.Contains(message, "status of 400") || b.failing.Load() && strings.Contains(message, "status of ")
 }
 

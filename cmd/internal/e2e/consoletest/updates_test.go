@@ -1,8 +1,11 @@
 package consoletest
 
 import (
+	"strings"
 	"testing"
 
+	"github.com/chromedp/cdproto/emulation"
+	"github.com/chromedp/cdproto/page"
 	"github.com/chromedp/chromedp"
 )
 
@@ -34,5 +37,44 @@ func TestUpdatesKeepAnOpenPanelAndShowTheirAge(t *testing.T) {
 			t.Errorf("update interval after the trial = %d s, want 0", seconds)
 		}
 		b.see(".verdict", b.say("version 3", "第 3 版"))
+	})
+}
+
+// beforeEachPage runs a script before the console's own script.
+func (b *browser) beforeEachPage(script string) {
+	_, err := chromedp.Call(b.tab, page.AddScriptToEvaluateOnNewDocument, page.AddScriptToEvaluateOnNewDocumentParams{Source: script})
+	must(b.t, err)
+}
+
+func TestOnlyAnUpdatingPageSaysThatItUpdates(t *testing.T) {
+	withANode(t, func(t *testing.T, b *browser, n *node) {
+		promise, warning := b.say("every 10 s", "每 10 秒"), b.say("does not update", "不会自动刷新")
+		expect := func(situation, want, unwanted string) {
+			t.Helper()
+			b.see("main", want)
+			if strings.Contains(eval[string](b, "document.body.innerText"), unwanted) {
+				t.Errorf("%s, the page says %q", situation, unwanted)
+			}
+		}
+
+		// Time runs twenty times as fast.
+		b.beforeEachPage(`const realTimeout = setTimeout; setTimeout = (f, ms) => realTimeout(f, ms / 20)`)
+		b.open(n.console())
+		expect("at first", promise, warning)
+		eval[bool](b, `window.realFetch = fetch; fetch = (_, {signal}) => new Promise((_, fail) => signal.onabort = fail); true`)
+		expect("while requests hang", b.say("The update failed", "更新失败"), promise)
+		eval[bool](b, `fetch = realFetch; true`)
+		expect("after the recovery", promise, warning)
+
+		// A second declaration of a name is a syntax error, so no line of the console's script runs.
+		b.brokenScript.Store(true)
+		b.beforeEachPage(`const retrySeconds = 0`)
+		b.open(n.console())
+		expect("after a syntax error", warning, promise)
+
+		_, err := chromedp.Call(b.tab, emulation.SetScriptExecutionDisabled, emulation.SetScriptExecutionDisabledParams{Value: true})
+		must(t, err)
+		b.open(n.console())
+		expect("without scripts", warning, promise)
 	})
 }

@@ -22,7 +22,7 @@ messages.no_ref: ["To find the ref of an HTTP request, such as an order number, 
 messages.has_refs: ["The results include messages whose HTTP request had this ref.", "结果中包含 HTTP 请求的 ref 与输入相同的短信。"]
 messages.missing: ["This node lacks records from {1} to {2}. Messages or steps of that time may exist although they are not shown.", "本节点缺少 {1} 至 {2} 的记录。此时段的短信或步骤即使未显示，也可能存在。"]
 messages.behind: ["The journal is {1} s behind, so the newest events are not shown yet. Nothing is lost.", "短信记录延迟 {1} 秒，最新的事件暂未显示。数据没有丢失。"]
-messages.counted_at: ["Counted at {1}. On a busy node, these counts update once a minute.", "统计于 {1}。节点繁忙时，这些数字每分钟更新一次。"]
+messages.counted_at: ["Counted at {1}. A busy node counts at most once a minute.", "统计于 {1}。节点繁忙时，每分钟最多统计一次。"]
 messages.bad_filter: ["This filter cannot be used", "筛选条件无效"]
 messages.bad_time: ["Type a time such as today, 10:00, 2026-01-05 10:00 or 30m.", "请输入时间，例如 今天、10:00、2026-01-05 10:00 或 30m。"]
 messages.accepted: ["Accepted", "受理时间"]

@@ -1,6 +1,7 @@
 overview.well: ["All is well", "一切正常"]
 overview.unknown: ["The state of the cluster is not fully known", "无法完全确认集群状态"]
-overview.updated: ["Updated {1}, then every 10 s.", "{1} 更新，每 10 秒刷新。"]
+overview.updated: ["Updated {1}.", "{1} 更新。"]
+overview.interval: ["The page updates every 10 s.", "每 10 秒刷新。"]
 overview.stop: ["Stop", "停止刷新"]
 overview.stopped: ["Updated {1}. Updates are off.", "{1} 更新，已停止刷新。"]
 overview.resume: ["Turn them on", "恢复刷新"]

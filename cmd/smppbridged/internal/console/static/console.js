@@ -31,7 +31,6 @@ function copyField(button) {
   setTimeout(() => { button.lastElementChild.textContent = button.dataset.copy; }, copiedSeconds * 1000);
 }
 
-document.documentElement.classList.add('scripted');
 document.addEventListener('keydown', event => {
   // In an input method for Chinese, Escape cancels the current word.
   if (event.key === 'Escape' && !event.isComposing) closePanel();
@@ -50,6 +49,11 @@ document.addEventListener('toggle', ({target}) => {
   if (!target.matches('.menu:not([open])')) return;
   for (const panel of target.querySelectorAll('.act')) panel.open = false;
 }, true);
+// Opening a panel closes the others. Only recent browsers do that by themselves.
+document.addEventListener('toggle', ({target}) => {
+  if (!target.matches('.act[name][open]')) return;
+  for (const panel of document.querySelectorAll('.act[name][open]')) panel.open = panel === target;
+}, true);
 
 // A double click must not send a change twice.
 document.addEventListener('submit', event => {
@@ -59,6 +63,17 @@ document.addEventListener('submit', event => {
   form.dataset.sent = 'true';
   setTimeout(() => delete form.dataset.sent, retrySeconds * 1000);
 });
+
+// The form for a new account shows only the chosen protocol's fields. The styles do that only in recent browsers.
+for (const form of document.querySelectorAll('#new-account')) {
+  const showFields = () => {
+    for (const field of form.querySelectorAll('.for-smpp, .for-cmpp')) {
+      field.hidden = !field.classList.contains(`for-${form.elements.protocol.value}`);
+    }
+  };
+  form.addEventListener('change', showFields);
+  window.addEventListener('pageshow', showFields);
+}
 
 function inUse(element) {
   const selection = getSelection();
@@ -70,21 +85,30 @@ function inUse(element) {
 // replaceElement keeps tables expanded and scrolled. It returns false if the element stays outdated.
 function replaceElement(old, fresh) {
   const details = old.querySelectorAll('details');
-  fresh.querySelectorAll('details').forEach((d, i) => { d.open = details[i]?.open ?? d.open; });
+  fresh.querySelectorAll('details').forEach((d, i) => { d.open = (details[i] || d).open; });
   if (old.isEqualNode(fresh)) return true;
   if (inUse(old)) return false;
   const offsets = Array.from(old.querySelectorAll('.scroll'), s => s.scrollLeft);
   old.replaceWith(fresh);
-  fresh.querySelectorAll('.scroll').forEach((s, i) => { s.scrollLeft = offsets[i] ?? 0; });
+  fresh.querySelectorAll('.scroll').forEach((s, i) => { s.scrollLeft = offsets[i] || 0; });
   return true;
+}
+
+/**
+ * promiseUpdates shows or hides each sentence that says that the page updates itself.
+ * @param {boolean} working
+ */
+function promiseUpdates(working) {
+  document.documentElement.classList.toggle('updating', working);
 }
 
 // showAge says why the page is outdated. The reason is "lost", "expired", "held" or empty.
 function showAge(reason) {
   const notice = document.getElementById('stale');
-  const text = notice.dataset[reason] ?? '';
+  const text = notice.dataset[reason] || '';
   notice.className = reason && `note ${reason}`;
   if (notice.textContent !== text) notice.textContent = text; // screen readers announce each change
+  promiseUpdates(reason === '' || reason === 'held');
 }
 
 // applyUpdate returns the seconds until the next update, or 0 if the page is final.
@@ -97,24 +121,30 @@ function applyUpdate(page) {
     else if (!replaceElement(old, fresh.cloneNode(true))) complete = false;
   }
   document.title = page.title;
-  if (complete) Object.assign(document.getElementById('stale').dataset, page.getElementById('stale')?.dataset);
+  const notice = page.getElementById('stale');
+  if (complete && notice) Object.assign(document.getElementById('stale').dataset, notice.dataset);
   showAge(complete ? '' : 'held');
-  return Number(page.body.dataset.refresh ?? (complete ? 0 : retrySeconds));
+  return Number(page.body.dataset.refresh || (complete ? 0 : retrySeconds));
 }
 
 async function update() {
+  const request = new AbortController();
+  const timer = setTimeout(() => request.abort(), timeoutSeconds * 1000);
   try {
-    const response = await fetch(location.href, {signal: AbortSignal.timeout(timeoutSeconds * 1000)});
+    const response = await fetch(location.href, {signal: request.signal});
     if (new URL(response.url).pathname === '/login') showAge('expired');
     else if (!response.ok) showAge('lost');
     else return applyUpdate(new DOMParser().parseFromString(await response.text(), 'text/html'));
-  } catch {
+  } catch (error) {
     showAge('lost');
+  } finally {
+    clearTimeout(timer);
   }
   return retrySeconds;
 }
 
 async function keepUpdated(seconds) {
+  promiseUpdates(true);
   while (seconds > 0) {
     await new Promise(resolve => setTimeout(resolve, seconds * 1000));
     if (document.hidden) {
@@ -122,6 +152,9 @@ async function keepUpdated(seconds) {
     }
     seconds = await update();
   }
+  promiseUpdates(false);
 }
 
 keepUpdated(Number(document.body.dataset.refresh));
+// This comes last, because it hides the warning that the page does not update itself.
+document.documentElement.classList.add('scripted');
