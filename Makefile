@@ -10,6 +10,7 @@
 # make setup-test  tests "smppctl cluster add" in network namespaces, and the image with podman (root)
 # make monitoring-test  tests the alerts with Prometheus, Alertmanager and real nodes
 # make console-test  tests the web console in Chromium; it needs npm and a Chinese font
+# make browser-check  checks scripts and styles against Chromium 69 and Firefox 68; console-test includes it
 # make interop runs third-party ESMEs against a node; INTEROPFLAGS=--install installs them (Debian, root)
 # make package builds .deb, .rpm and tarballs in bin/dist; VERSION=1.2.0 overrides their version
 # make image   builds the container image smppbridge:latest with podman or docker; ENGINE=docker chooses
@@ -62,11 +63,16 @@ GOTEST = $(FASTGO) test -p 4 -vet=off -ldflags=-s $(TESTFLAGS)
 GOVULNCHECK = golang.org/x/vuln/cmd/govulncheck@v1.10.0
 AXE_VERSION = 4.14.1
 AXE = $(BIN)/axe-$(AXE_VERSION)/node_modules/axe-core/axe.min.js
+# These tools check scripts and styles against the oldest supported browsers. Another list gets another folder.
+LINT_PACKAGES = eslint@9.39.5 eslint-plugin-compat@7.0.1 @mdn/browser-compat-data@6.1.5 \
+	stylelint@16.26.1 stylelint-browser-compat@1.0.0-beta.180 postcss-html@1.8.1
+LINT := $(BIN)/lint-$(firstword $(shell echo $(LINT_PACKAGES) | cksum))
+LINT_RUN = BROWSERSLIST='chrome 69, firefox 68' NODE_PATH=$(abspath $(LINT))/node_modules $(LINT)/node_modules/.bin
 # Uptime Kuma renders its requests with this template engine.
 LIQUID_VERSION = 10.26.0
 LIQUID = $(BIN)/liquid-$(LIQUID_VERSION)/node_modules/liquidjs
 
-.PHONY: go-version install package image package-test build programs macos-check vulncheck test released history simulate race check fmt vet staticcheck imports demo run manual interop cluster-test setup-test monitoring-test console-test bench fuzz clean
+.PHONY: go-version install package image package-test build programs macos-check vulncheck test released history simulate race check fmt vet staticcheck imports demo run manual interop cluster-test setup-test monitoring-test console-test browser-check bench fuzz clean
 
 # The licence texts are collected with the build, because the root who installs them may have no Go.
 # A missing text stops only a package or an image.
@@ -136,8 +142,15 @@ $(LIQUID):
 	npm install --prefix $(BIN)/liquid-$(LIQUID_VERSION) --no-save --ignore-scripts --no-audit --no-fund liquidjs@$(LIQUID_VERSION)
 
 # CONSOLETESTFLAGS=-screenshots also rewrites the pictures of the manual.
-console-test: build $(AXE)
+console-test: browser-check build $(AXE)
 	$(GO) test -count=1 -parallel 3 ./cmd/internal/e2e/consoletest -bin $(abspath $(BIN)) -axe $(abspath $(AXE)) $(CONSOLETESTFLAGS)
+
+browser-check: $(LINT)/node_modules/.bin/eslint
+	$(LINT_RUN)/eslint --config cmd/internal/e2e/consoletest/testdata/eslint.config.cjs cmd/smppbridged/internal/console
+	$(LINT_RUN)/stylelint --config cmd/internal/e2e/consoletest/testdata/stylelint.config.cjs 'cmd/**/*.css' 'cmd/manual/*.html'
+
+$(LINT)/node_modules/.bin/eslint:
+	npm install --prefix $(LINT) --no-save --ignore-scripts --no-audit --no-fund $(LINT_PACKAGES)
 
 $(AXE):
 	npm install --prefix $(BIN)/axe-$(AXE_VERSION) --no-save --ignore-scripts --no-audit --no-fund axe-core@$(AXE_VERSION)

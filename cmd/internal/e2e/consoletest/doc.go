@@ -14,10 +14,12 @@
 //	pages_test.go        logs in, and takes the manual's screenshots
 //	gallery_test.go      saves pictures of each page in both themes, for a review of the design
 //	updates_test.go      checks how an open page updates itself
+//	old_browser_test.go  checks what the script does in place of an old browser
 //	inspect_test.go      checks the layout and the accessibility of a page
 //	browser_test.go      operates Chromium with the keyboard
 //	node_test.go         starts dev nodes
 //	past_test.go         fills a journal with a week of simulated messages
 //	testdata/layout.js   finds clipped and overlapping text
 //	testdata/design.js   checks the blue buttons, the states and the first screen
+//	testdata/*.cjs       configure the linters of "make browser-check"
 package consoletest
