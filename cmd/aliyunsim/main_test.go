@@ -60,7 +60,8 @@ func TestRegistryFile(t *testing.T) {
 		t.Fatal(err)
 	}
 	url := start(t, "--registry", path, "--latency", "1ms", "--qps", "0")
-	c, err := dysmsapi.NewClient(&openapi.Config{Endpoint: tea.String(strings.TrimPrefix(url, "http://")), Protocol: tea.String("HTTP"),
+	host := strings.TrimPrefix(url, "http://")
+	c, err := dysmsapi.NewClient(&openapi.Config{Endpoint: &host, NoProxy: &host, Protocol: tea.String("HTTP"),
 		AccessKeyId: tea.String("shop-key"), AccessKeySecret: tea.String("shop-secret")})
 	if err != nil {
 		t.Fatal(err)

@@ -30,6 +30,7 @@ func Example() {
 	go func() { done <- sim.Run(ctx, ln) }()
 
 	client, err := dysmsapi.NewClient(&openapi.Config{Endpoint: tea.String(ln.Addr().String()), Protocol: tea.String("HTTP"),
+		NoProxy:     tea.String(ln.Addr().String()), // The SDK would use HTTP_PROXY even for a loopback address.
 		AccessKeyId: tea.String("sim-key"), AccessKeySecret: tea.String("sim-secret")})
 	if err != nil {
 		panic(err)

@@ -15,6 +15,7 @@ import (
 func sdk(t *testing.T, host, algorithm, secret string) *dysmsapi.Client {
 	t.Helper()
 	cfg := &openapi.Config{Endpoint: tea.String(host), Protocol: tea.String("HTTP"),
+		NoProxy:     tea.String(host), // The SDK would use HTTP_PROXY even for a loopback address.
 		AccessKeyId: tea.String("sim-key"), AccessKeySecret: tea.String(secret)}
 	if algorithm != "" {
 		cfg.SignatureAlgorithm = tea.String(algorithm)

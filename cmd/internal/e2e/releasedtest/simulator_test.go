@@ -81,6 +81,7 @@ func (s *simulator) sendEarlier(t *testing.T, ago time.Duration, to, template, v
 	defer s.behind.Store(0)
 	client, err := dysms.NewClient(&openapi.Config{
 		Endpoint:        &s.addr,
+		NoProxy:         &s.addr,
 		Protocol:        new("HTTP"),
 		AccessKeyId:     new(simKey),
 		AccessKeySecret: new(daemontest.SimSecret),
