@@ -32,12 +32,12 @@ func TestCMPPLoginReplacesOnlyADeadConnection(t *testing.T) {
 	})
 	first.accepts(sms("hello", phone))
 
-	// The filter drops all packets, like a firewall that has forgotten the connection.
+	// No packet has such a high TTL. So the socket drops them all, like a firewall that has
+	// forgotten the connection. Unlike a socket filter, this needs no privilege.
 	raw, err := first.Conn.(*net.TCPConn).SyscallConn()
 	first.must(err)
 	first.must(raw.Control(func(fd uintptr) {
-		drop := &unix.SockFprog{Len: 1, Filter: &unix.SockFilter{Code: unix.BPF_RET}}
-		err = unix.SetsockoptSockFprog(int(fd), unix.SOL_SOCKET, unix.SO_ATTACH_FILTER, drop)
+		err = unix.SetsockoptInt(int(fd), unix.IPPROTO_IP, unix.IP_MINTTL, 255)
 	}))
 	first.must(err)
 	s.eventually("a second client logs in", logsIn)
