@@ -58,7 +58,6 @@ func TestOpenWindowHolds(t *testing.T) {
 func TestDailyQuotaHolds(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
-	awayFromDayEdge(t)
 	c := s.bind("quota", smpp.Transceiver)
 	for range 4 {
 		c.mustSubmit(phone, "private")

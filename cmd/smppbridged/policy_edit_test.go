@@ -179,7 +179,6 @@ func TestTestMessageIsSentOnceWithoutAReceipt(t *testing.T) {
 	want(t, "SMS", s.smsCount(phone), 1)
 	want(t, "events for the webhook", store.OutboxSize(s.store, "test"), 0)
 
-	awayFromDayEdge(t)
 	root.expect(200, test("quota", "1"), test("quota", "2"), test("quota", "3"), test("quota", "4"))
 	want(t, "refusal", strings.Contains(root.expect(409, test("quota", "5")).field("error"), "daily_quota"), true)
 	audit := root.expect(200, "GET /v1/audit").body

@@ -17,7 +17,6 @@ import (
 // counts with the statistics of the simulated provider, and must find no difference.
 func TestReconcileAnswers(t *testing.T) {
 	t.Parallel()
-	awayFromDayEdge(t)
 	s := startSystem(t)
 	c := s.bind("test", smpp.Transceiver)
 	for i := range 3 {

@@ -93,6 +93,7 @@ func newSimulator(t *testing.T, change ...func(*aliyunsim.Config)) (*aliyunsim.S
 // newSystem prepares a node that sends to the simulator at addr.
 func newSystem(t *testing.T, sim *aliyunsim.Server, addr string, change ...func(*options)) *system {
 	t.Helper()
+	daemontest.AvoidMidnight(t)
 	key, err := aliyun.Static("sim-key", simSecret, "")
 	if err != nil {
 		t.Fatal(err)

@@ -119,13 +119,6 @@ func TestDoctorNamesTheCause(t *testing.T) {
 func TestObserveRunningNode(t *testing.T) {
 	n := startDevNode(t)
 	n.usePricedPolicy()
-	// "smppctl top" counts only today's messages. If midnight in UTC+8 is near, wait for the
-	// new day.
-	now := time.Now().Add(8 * time.Hour)
-	const day = 24 * time.Hour
-	if left := now.Truncate(day).Add(day).Sub(now); left < 2*time.Minute {
-		<-time.After(left + time.Second)
-	}
 	n.send("13800138000", "hello", "DELIVRD")
 	n.eventually("count", "shop 1 1 1 ")
 	t.Setenv(cli.HTTPEnv, n.addrs["HTTP"])

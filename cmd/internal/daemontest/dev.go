@@ -30,7 +30,9 @@ type Dev struct {
 // does not stop cleanly, or if it logs private data.
 func RunDev(t testing.TB, flags ...string) *Dev {
 	t.Helper()
-	d, err := StartDev(context.Background(), Program(t, "smppbridged"), flags...)
+	program := Program(t, "smppbridged")
+	AvoidMidnight(t)
+	d, err := StartDev(context.Background(), program, flags...)
 	if err != nil {
 		t.Fatal(err)
 	}
