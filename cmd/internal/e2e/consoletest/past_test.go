@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"smppbridge/bridge/billing"
+	"smppbridge/cmd/internal/daemontest"
 	"smppbridge/configs"
 	"smppbridge/store"
 	"smppbridge/store/journal"
@@ -33,6 +34,7 @@ const (
 // Do not submit to this node, because it would reuse the message numbers of the simulated
 // messages.
 func startNodeWithPast(t *testing.T) *node {
+	daemontest.AvoidMidnight(t)
 	p := past{random: rand.New(rand.NewPCG(1, 2)), batch: store.StepBatch{Lineage: store.Lineage{1}, First: 1}}
 	now := time.Now()
 	lastMonth := now.In(configs.ChinaTime).AddDate(0, 0, -now.In(configs.ChinaTime).Day()-10)
