@@ -8,6 +8,10 @@
 # It must also run on macOS, which has bash 3.2 and BSD's tools.
 set -euo pipefail
 bin=${1:-bin}
+screen=(cat)
+if [[ -t 1 && $(locale charmap 2>/dev/null) = GB* ]]; then
+	screen=(iconv -f UTF-8 -t GB18030)
+fi
 export LC_ALL=C SMPP_PASSWORD=secret
 unset "${!SMPPCTL_@}" # These settings belong to the user's real node.
 
@@ -104,7 +108,7 @@ rows() { # LABEL PATTERN
 	[[ $found ]] || fail "want a line like '$2', but got: $answer"
 }
 
-row() { printf '   %-12s %s\n' "$1" "${2/"$middle"/…}"; }
+row() { printf '   %-12s %s\n' "$1" "${2/"$middle"/…}" | "${screen[@]}"; }
 
 fail() {
 	echo "$1" >&2
