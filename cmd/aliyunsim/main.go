@@ -18,12 +18,15 @@ import (
 	"github.com/spf13/cobra"
 
 	"smppbridge/bridge/aliyun/aliyunsim"
+	"smppbridge/cmd/internal/terminal"
 )
 
 func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
-	if err := command().ExecuteContext(ctx); err != nil {
+	root := command()
+	terminal.Attach(root, os.Args[1:])
+	if err := root.ExecuteContext(ctx); err != nil {
 		stop()
 		os.Exit(1)
 	}

@@ -39,6 +39,7 @@ import (
 	"smppbridge/bridge"
 	"smppbridge/cluster"
 	"smppbridge/cmd/internal/buildinfo"
+	"smppbridge/cmd/internal/terminal"
 	"smppbridge/cmd/manual"
 	"smppbridge/cmd/smppbridged/internal/service"
 	"smppbridge/store"
@@ -65,9 +66,10 @@ func main() {
 	defer stop()
 	// The node must keep running when the reader of its log pipe exits.
 	signal.Ignore(syscall.SIGPIPE)
-	stderr := newLogQueue(os.Stderr)
-	log.SetOutput(stderr) // Libraries such as net/http use the standard logger.
 	root := newRoot()
+	terminal.Attach(root, os.Args[1:])
+	stderr := newLogQueue(root.ErrOrStderr())
+	log.SetOutput(stderr) // Libraries such as net/http use the standard logger.
 	root.SetErr(stderr)
 	if err := root.ExecuteContext(ctx); err != nil {
 		stderr.close(fmt.Sprintln("smppbridged:", err))

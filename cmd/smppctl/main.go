@@ -51,6 +51,7 @@ import (
 	_ "golang.org/x/crypto/x509roots/fallback" // for a system without root certificates, such as the image
 
 	"smppbridge/cmd/internal/buildinfo"
+	"smppbridge/cmd/internal/terminal"
 	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/cmd/smppctl/internal/clustercmd"
 	"smppbridge/cmd/smppctl/internal/findcmd"
@@ -70,12 +71,15 @@ func main() { os.Exit(run()) }
 func run() int {
 	signals := make(chan os.Signal, 2)
 	signal.Notify(signals, syscall.SIGTERM, os.Interrupt)
-	err := cli.Execute(newRoot(), os.Args[1:], signals)
+	root := newRoot()
+	args := terminal.Attach(root, os.Args[1:])
+	stderr := &cli.EscapingWriter{Out: root.ErrOrStderr()}
+	err := cli.Execute(root, args, signals)
 	// Printing the error can block. Restore the default signal handling first, so that Ctrl-C
 	// ends the process.
 	signal.Stop(signals)
 	if err != nil {
-		fmt.Fprintln(&cli.EscapingWriter{Out: os.Stderr}, "smppctl:", err)
+		fmt.Fprintln(stderr, "smppctl:", err)
 	}
 	return exitCode(err)
 }

@@ -26,7 +26,7 @@ type isolated struct{ *testing.M }
 
 func (m isolated) Run() int {
 	daemontest.ClearEnvironment()
-	for _, name := range []string{"LANG", "LC_ALL", "LC_MESSAGES"} {
+	for _, name := range []string{"LANG", "LC_ALL", "LC_CTYPE", "LC_MESSAGES"} {
 		os.Unsetenv(name)
 	}
 	empty, err := os.MkdirTemp("", "smppctl-test")

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"smppbridge/cmd/smppctl/internal/cli"
+	"smppbridge/cmd/internal/terminal"
 	"smppbridge/cmd/smppctl/internal/policycmd"
 )
 
@@ -46,7 +46,7 @@ func TestDailyUse(t *testing.T) {
 		out := n.onTerminal("find")
 		wantParts(t, out, "0000000002", "138****0001", "failed")
 		for line := range strings.Lines(out + n.onTerminal("find --refused")) {
-			if cli.DisplayWidth(strings.TrimRight(line, "\r\n")) > int(n.columns) {
+			if terminal.Width(nil, strings.TrimRight(line, "\r\n")) > int(n.columns) {
 				t.Errorf("a line is longer than %d columns: %s", n.columns, line)
 			}
 		}

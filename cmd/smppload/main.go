@@ -48,6 +48,8 @@ import (
 	"os"
 	"os/signal"
 	"syscall"
+
+	"smppbridge/cmd/internal/terminal"
 )
 
 // These are the exit codes for a failed load test and for an invalid command line.
@@ -73,11 +75,13 @@ func exitCode() int {
 	// After the first signal, restore the default handling. A second signal then kills the
 	// process.
 	context.AfterFunc(ctx, stop)
-	err := newRoot().ExecuteContext(ctx)
+	root := newRoot()
+	terminal.Attach(root, os.Args[1:])
+	err := root.ExecuteContext(ctx)
 	if err == nil {
 		return 0
 	}
-	fmt.Fprintln(os.Stderr, "smppload:", err)
+	fmt.Fprintln(root.ErrOrStderr(), "smppload:", err)
 	if errors.As(err, new(usageError)) {
 		return exitUsage
 	}

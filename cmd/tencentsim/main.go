@@ -15,11 +15,14 @@ import (
 	"github.com/spf13/cobra"
 
 	"smppbridge/bridge/tencent/tencentsim"
+	"smppbridge/cmd/internal/terminal"
 )
 
 func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	err := command().ExecuteContext(ctx)
+	root := command()
+	terminal.Attach(root, os.Args[1:])
+	err := root.ExecuteContext(ctx)
 	stop()
 	if err != nil {
 		os.Exit(1)

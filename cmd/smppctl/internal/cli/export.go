@@ -87,7 +87,7 @@ type Export[T any] struct {
 // writes rows. So the output stays empty if the caller cannot fetch any rows.
 func NewExport[T any](out io.Writer, f Format, columns []Column[T]) *Export[T] {
 	e := &Export[T]{out: bufio.NewWriter(out), format: f, width: terminalWidth(out)}
-	e.table = NewTable(e.out)
+	e.table = &Table{Out: e.out, screen: unescaped(out)}
 	var names []string
 	for _, c := range columns {
 		if f == FormatCSV || !c.CSVOnly {
@@ -148,7 +148,7 @@ func (e *Export[T]) chooseColumns() (shown []int) {
 	widths, total := make([]int, len(e.columns)), -columnGap
 	for i := range widths {
 		for _, row := range e.table.Rows {
-			widths[i] = max(widths[i], DisplayWidth(row[i])+columnGap)
+			widths[i] = max(widths[i], e.table.width(row[i])+columnGap)
 		}
 		shown, total = append(shown, i), total+widths[i]
 	}
@@ -182,7 +182,7 @@ func (e *Export[T]) fit() {
 		}
 		rows = append(rows, row)
 	}
-	e.table.Rows, e.table.widths = rows, columnWidths(rows, e.table.widths)
+	e.table.Rows, e.table.widths = rows, e.table.columnWidths(rows)
 	room, last := e.width, len(e.shown)-1
 	for _, w := range e.table.widths {
 		room -= w + columnGap
@@ -194,17 +194,17 @@ func (e *Export[T]) fit() {
 	e.table.Rows = nil
 	for _, row := range rows {
 		for rest := row[last]; rest != ""; row = make([]string, len(row)) {
-			row[last], rest = cutToWidth(rest, room)
+			row[last], rest = e.table.cutToWidth(rest, room)
 			e.table.Rows = append(e.table.Rows, row)
 		}
 	}
 }
 
 // cutToWidth splits s where a line of the given width ends, at a space if there is one.
-func cutToWidth(s string, width int) (line, rest string) {
+func (t *Table) cutToWidth(s string, width int) (line, rest string) {
 	used := 0
 	for i, r := range s {
-		if used += DisplayWidth(string(r)); used > width {
+		if used += t.width(string(r)); used > width {
 			if space := strings.LastIndexByte(s[:i+1], ' '); space > i/2 {
 				return s[:space], s[space+1:]
 			}

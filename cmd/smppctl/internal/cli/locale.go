@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"smppbridge/cmd/internal/terminal"
 	"smppbridge/cmd/internal/wording"
 	"smppbridge/configs"
 )
@@ -40,13 +41,13 @@ func LangFlag(cmd *cobra.Command, lang *string) {
 
 // defaultLanguage returns the language for a command without --lang. The locale counts only on a
 // terminal, because a script must work on every machine.
-func defaultLanguage(terminal bool) string {
+func defaultLanguage(onTerminal bool) string {
 	if lang := os.Getenv("SMPPCTL_LANG"); lang != "" {
 		return lang
 	}
 	var locale languageCode
 	Must(locale.Set(cmp.Or(os.Getenv("LC_ALL"), os.Getenv("LC_MESSAGES"), os.Getenv("LANG"))))
-	if terminal && wording.Languages()[string(locale)] != nil {
+	if onTerminal && wording.Languages()[string(locale)] != nil && !terminal.LacksSimplifiedChinese() {
 		return string(locale)
 	}
 	return English

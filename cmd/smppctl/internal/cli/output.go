@@ -7,6 +7,8 @@ import (
 	"unicode/utf8"
 
 	"github.com/spf13/cobra"
+
+	"smppbridge/cmd/internal/terminal"
 )
 
 // escapeOutput escapes control characters in all output of cmd. The output contains untrusted
@@ -23,7 +25,7 @@ type EscapingWriter struct {
 }
 
 func (w *EscapingWriter) Write(p []byte) (int, error) {
-	rest, escaped := w.partial+string(p), make([]byte, 0, len(p))
+	rest, escaped := terminal.DecodePaths(w.Out, w.partial+string(p)), make([]byte, 0, len(p))
 	for utf8.FullRuneInString(rest) {
 		if rest[0] == '\n' || rest[0] == '\t' {
 			escaped, rest = append(escaped, rest[0]), rest[1:]

@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 	"golang.org/x/term"
 
+	"smppbridge/cmd/internal/terminal"
 	"smppbridge/configs/credfile"
 	"smppbridge/configs/textfile"
 )
@@ -40,6 +41,12 @@ func (p Prompter) ReadHidden(label string) (string, error) {
 	if !p.Terminal {
 		return p.ReadVisible(label)
 	}
+	answer, err := p.readHiddenBytes(label)
+	return terminal.Typed(answer), err
+}
+
+// readHiddenBytes returns a hidden line in the terminal's encoding.
+func (p Prompter) readHiddenBytes(label string) (string, error) {
 	fd := int(os.Stdin.Fd())
 	state, err := term.GetState(fd)
 	if err != nil {
@@ -56,7 +63,7 @@ func (p Prompter) ReadHidden(label string) (string, error) {
 // NewPrompter returns a Prompter that reads the command's standard input.
 func NewPrompter(cmd *cobra.Command) Prompter {
 	in := cmd.InOrStdin()
-	return Prompter{cmd, bufio.NewScanner(in), in == os.Stdin && IsTerminal(os.Stdin)}
+	return Prompter{cmd, bufio.NewScanner(in), terminal.File(in) == os.Stdin}
 }
 
 // AskYesOrNo asks on standard error, so that a script can capture the result. An empty answer
@@ -94,12 +101,13 @@ func PromptForYes(cmd *cobra.Command, prompt string) bool {
 }
 
 // InputPassword reads the password from standard input. On a terminal, the input ends with Enter.
+// The bytes are not converted, because a client of SMPP or CMPP must send the same ones.
 func InputPassword(cmd *cobra.Command) (string, error) {
 	p := NewPrompter(cmd)
 	if !p.Terminal {
 		return ReadPassword(cmd.InOrStdin())
 	}
-	typed, err := p.ReadHidden("password")
+	typed, err := p.readHiddenBytes("password")
 	if err != nil {
 		return "", err
 	}

@@ -7,10 +7,8 @@ import (
 	"reflect"
 	"slices"
 	"strings"
-	"unicode"
 
-	"golang.org/x/text/width"
-
+	"smppbridge/cmd/internal/terminal"
 	"smppbridge/cmd/internal/wording"
 )
 
@@ -23,11 +21,12 @@ type Table struct {
 	Out    io.Writer
 	Rows   [][]string
 	Words  *wording.Language // translates the formats; nil means English
+	screen io.Writer         // the writer behind Out, whose encoding decides the widths
 	widths []int             // the least widths of the columns, for a table that is written in several parts
 }
 
 // NewTable returns a table whose rows stay English.
-func NewTable(out io.Writer) *Table { return &Table{Out: out} }
+func NewTable(out io.Writer) *Table { return &Table{Out: out, screen: unescaped(out)} }
 
 // Rowf adds a row. Tabs in the format string separate the cells. Tabs and line breaks in string
 // arguments are escaped.
@@ -39,7 +38,7 @@ func (t *Table) Rowf(format string, args ...any) {
 	for i, arg := range args {
 		escaped[i] = arg
 		if v := reflect.ValueOf(arg); v.Kind() == reflect.String {
-			escaped[i] = EscapeControls(v.String())
+			escaped[i] = EscapeControls(terminal.DecodePaths(t.screen, v.String()))
 		}
 	}
 	row := strings.Split(cmp.Or(t.Words, wording.Languages()[English]).Sprintf(format, escaped...), "\t")
@@ -52,11 +51,11 @@ func (t *Table) Flush() error {
 	var widths []int
 	for i, row := range t.Rows {
 		if i == 0 || len(t.Rows[i-1]) == 1 {
-			widths = columnWidths(t.Rows[i:], t.widths)
+			widths = t.columnWidths(t.Rows[i:])
 		}
 		last := len(row) - 1
 		for column, cell := range row[:last] {
-			w.WriteString(cell + strings.Repeat(" ", widths[column]-DisplayWidth(cell)+columnGap))
+			w.WriteString(cell + strings.Repeat(" ", widths[column]-t.width(cell)+columnGap))
 		}
 		w.WriteString(row[last] + "\n")
 	}
@@ -66,8 +65,8 @@ func (t *Table) Flush() error {
 
 // columnWidths returns the width of each column for the rows before the next heading. It
 // ignores the last cell of each row, because that cell needs no padding.
-func columnWidths(rows [][]string, least []int) []int {
-	widths := slices.Clone(least)
+func (t *Table) columnWidths(rows [][]string) []int {
+	widths := slices.Clone(t.widths)
 	for _, row := range rows {
 		if len(row) == 1 {
 			break
@@ -76,25 +75,14 @@ func columnWidths(rows [][]string, least []int) []int {
 			if column == len(widths) {
 				widths = append(widths, 0)
 			}
-			widths[column] = max(widths[column], DisplayWidth(cell))
+			widths[column] = max(widths[column], t.width(cell))
 		}
 	}
 	return widths
 }
 
-// DisplayWidth returns the width of s in terminal columns.
-func DisplayWidth(s string) (columns int) {
-	for _, r := range s {
-		switch kind := width.LookupRune(r).Kind(); {
-		case r > unicode.MaxLatin1 && unicode.In(r, unicode.Mn, unicode.Me, unicode.Cf): // Combining accents and joiners have no width.
-		case kind == width.EastAsianWide, kind == width.EastAsianFullwidth:
-			columns += 2
-		default:
-			columns++
-		}
-	}
-	return columns
-}
+// width returns the number of columns that s takes on the table's screen.
+func (t *Table) width(s string) int { return terminal.Width(t.screen, s) }
 
 // NewTableIn returns a table that translates the formats of its rows.
 func NewTableIn(out io.Writer, words *wording.Language) *Table {

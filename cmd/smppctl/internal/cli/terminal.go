@@ -3,14 +3,13 @@ package cli
 import (
 	"fmt"
 	"io"
-	"os"
 	"regexp"
 	"strings"
 
-	"github.com/mattn/go-isatty"
 	"github.com/spf13/cobra"
 	"golang.org/x/term"
 
+	"smppbridge/cmd/internal/terminal"
 	"smppbridge/cmd/internal/wording"
 )
 
@@ -30,22 +29,19 @@ func (f *StyleFlags) WantsText(cmd *cobra.Command) bool {
 }
 
 // IsTerminal reports whether out writes to a terminal.
-func IsTerminal(out io.Writer) bool { return terminalOf(out) != nil }
+func IsTerminal(out io.Writer) bool { return terminal.File(unescaped(out)) != nil }
 
-// terminalOf returns the terminal that out writes to, or nil.
-func terminalOf(out io.Writer) *os.File {
+// unescaped returns the writer behind an EscapingWriter, or else out.
+func unescaped(out io.Writer) io.Writer {
 	if w, ok := out.(*EscapingWriter); ok {
-		out = w.Out
+		return w.Out
 	}
-	if file, ok := out.(*os.File); ok && isatty.IsTerminal(file.Fd()) {
-		return file
-	}
-	return nil
+	return out
 }
 
 // terminalWidth returns the number of columns of out, or 0 if there is no limit.
 func terminalWidth(out io.Writer) (columns int) {
-	if file := terminalOf(out); file != nil {
+	if file := terminal.File(unescaped(out)); file != nil {
 		columns, _, _ = term.GetSize(int(file.Fd())) // The width is 0 after an error.
 	}
 	return max(columns, 0)
