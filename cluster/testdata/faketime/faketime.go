@@ -1,0 +1,45 @@
+// Package faketime runs tests of nodes in fake time, so that the machine's speed decides nothing.
+// Only tests use it. It lies in testdata, because cluster and cmd share no internal folder.
+package faketime
+
+import (
+	"runtime"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+)
+
+// lastTimeout outlasts the timeouts for which goroutines of a stopped node can still wait.
+const lastTimeout = 5 * time.Minute
+
+var active atomic.Bool
+
+// Active reports whether Test runs the current test. Real sockets would then stop the time.
+func Active() bool { return active.Load() }
+
+// Test runs f in a synctest bubble. In f, t.TempDir lies in memory if the machine has room.
+//
+// No other test may run meanwhile, because yamux has one pool of timers for the whole process, and
+// a timer must not leave its bubble. So Test panics if t or a parent has called t.Parallel.
+// Other tests may call it: they wait until the serial tests have ended.
+func Test(t *testing.T, f func(t *testing.T)) {
+	t.Helper()
+	t.Setenv("GOTMPDIR", tempRoot()) // Setenv also refuses a parallel test.
+	// The race detector crashes if two threads fire fake timers at once (golang/go#78156).
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
+	emptyPools()
+	defer emptyPools()
+	active.Store(true)
+	defer active.Store(false)
+	synctest.Test(t, func(t *testing.T) {
+		t.Cleanup(func() { time.Sleep(lastTimeout) }) // The time stops after the last cleanup.
+		f(t)
+	})
+}
+
+// emptyPools empties every sync.Pool, which takes two collections.
+func emptyPools() {
+	runtime.GC()
+	runtime.GC()
+}
