@@ -42,7 +42,9 @@ SLOWEST = ./cmd/smppbridged ./cluster ./cmd/smppctl ./bridge ./cmd/internal/e2e/
 # Without LONG=1, these packages are not even compiled. Their tests are long, or belong to other targets.
 LONG_ONLY = $(addprefix ./cmd/internal/e2e/,hostile consoletest monitoringtest releasedtest setuptest uploadbench) \
 	./cmd/smppbridged/internal/simulation ./cmd/clustertest ./cmd/interop
-PACKAGES = $(patsubst smppbridge/%,./%,$(shell $(GO) list -find ./...))
+# The pattern ./... leaves out folders named testdata.
+ALL = ./... ./cluster/testdata/faketime ./cluster/testdata/memnet
+PACKAGES = $(patsubst smppbridge/%,./%,$(shell $(GO) list -find $(ALL)))
 MESSAGE_WAY = ./cmd/smppbridged ./cluster/... ./bridge ./smpp ./store ./store/journal \
 	$(addprefix ./bridge/,session httpapi policy accept state dispatch provider/httpcall aliyun outcome delivery webhook)
 # SQLite is generated code, and each connection has its own memory. The race detector would only slow it down.
@@ -187,7 +189,7 @@ manual: go-version
 
 test: $(if $(PKG),go-version,programs imports $(if $(LONG),vet))
 ifdef LONG
-	$(GOTEST) $(or $(PKG),$(SLOWEST) ./...)
+	$(GOTEST) $(or $(PKG),$(SLOWEST) $(ALL))
 else
 	@$(GOTEST) -short $(or $(PKG),$(filter-out $(LONG_ONLY),$(SLOWEST) $(PACKAGES)))
 endif
@@ -218,10 +220,10 @@ fmt: go-version
 	@out=$$(gofmt -l $$(git ls-files '*.go')); test -z "$$out" || { echo "not gofmt-ed: $$out"; exit 1; }
 
 vet: go-version
-	$(FASTGO) vet ./...
+	$(FASTGO) vet $(ALL)
 
 staticcheck: go-version
-	$(FASTGO) tool staticcheck ./...
+	$(FASTGO) tool staticcheck $(ALL)
 
 imports: go-version
 	@$(GO) list -f '{{.ImportPath}} {{join .Imports " "}}' ./... | awk -f .ci/imports.awk
