@@ -37,7 +37,7 @@ export GOFLAGS := '-gcflags=all=-dwarf=false -c=1' -ldflags=-w $(shell $(GO) env
 # The compiler is faster with fewer garbage collections. Benchmarks must not inherit this setting.
 FASTGO = GOGC=400 $(GO)
 # These packages start first, so that the other tests run while they wait.
-SLOWEST = ./cmd/smppbridged ./cluster ./cmd/smppctl ./bridge ./cmd/internal/e2e/hostile ./store ./smpp ./bridge/aliyun \
+SLOWEST = ./cmd/smppbridged ./cluster ./cmd/smppctl ./bridge/internal/bridgetest ./cmd/internal/e2e/hostile ./store ./smpp ./bridge/aliyun \
 	./store/journal ./cmd/internal/e2e/manualtest ./cmd/interop ./cmd/smppload
 # Without LONG=1, these packages are not even compiled. Their tests are long, or belong to other targets.
 LONG_ONLY = $(addprefix ./cmd/internal/e2e/,hostile consoletest monitoringtest releasedtest setuptest uploadbench) \
@@ -46,7 +46,7 @@ LONG_ONLY = $(addprefix ./cmd/internal/e2e/,hostile consoletest monitoringtest r
 ALL = ./... ./cluster/testdata/faketime ./cluster/testdata/memnet
 PACKAGES = $(patsubst smppbridge/%,./%,$(shell $(GO) list -find $(ALL)))
 MESSAGE_WAY = ./cmd/smppbridged ./cluster/... ./bridge ./smpp ./store ./store/journal \
-	$(addprefix ./bridge/,session httpapi policy accept state dispatch provider/httpcall aliyun outcome delivery webhook)
+	$(addprefix ./bridge/,session httpapi policy accept state dispatch provider/httpcall aliyun outcome delivery webhook internal/bridgetest)
 # SQLite is generated code, and each connection has its own memory. The race detector would only slow it down.
 # To save time, the short form does not look into bbolt and the YAML parser either.
 RACE_EXCLUDED = github.com/ncruces/go-sqlite3-wasm $(if $(LONG),,go.etcd.io/bbolt go.yaml.in/yaml)

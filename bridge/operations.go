@@ -17,6 +17,8 @@ import (
 //
 // Each operation waits for a round trip to the cluster's leader. Many queued operations can
 // share one round trip. So with a slow leader, a longer queue gives a higher throughput.
+//
+// internal/bridgetest repeats two of these limits, for the size of its floods.
 const (
 	operationWorkers  = 128
 	operationsRunning = operationWorkers / 2 // maximum running operations per account

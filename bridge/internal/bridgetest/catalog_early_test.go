@@ -1,0 +1,73 @@
+package bridgetest
+
+import (
+	"errors"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"smppbridge/bridge/provider"
+	"smppbridge/smpp"
+	"smppbridge/store"
+)
+
+// The provider approves a template or signature between two regular syncs. The operator then
+// adds it to the policy. Its messages must not wait for the next regular sync.
+func TestNewPolicySyncsTheCatalogEarly(t *testing.T) {
+	before := strings.NewReplacer("SMS_2", "SMS_4", ", 别的", "").Replace(catalogPolicy)
+	for _, tt := range []struct {
+		name, item string
+		stored     provider.AuditState
+		firstError error
+		within     time.Duration
+	}{
+		{"absent template", "SMS_2", provider.AuditAbsent, nil, time.Second},
+		{"pending template", "SMS_2", provider.AuditPending, nil, time.Second},
+		{"rejected signature", "别的", provider.AuditRejected, nil, time.Second},
+		{"first sync fails", "SMS_2", provider.AuditAbsent, errors.New("down"), 12 * time.Second},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			inCatalog(t, before, func(t *testing.T, r *rig, s *fakeCatalogs) {
+				s.set(r, "a", tt.item, tt.stored)
+				s.mu.Lock()
+				clear(s.states)
+				s.mu.Unlock()
+				s.fail("a1", tt.firstError)
+				s.fail("a2", tt.firstError)
+				r.putPolicy(catalogPolicy)
+				synctest.Wait() // for the bridge to load it
+				n := r.bind("one", smpp.Transmitter).accepted("【别的】知甲")
+				pass(2 * time.Second)
+				s.fail("a1", nil)
+				pass(tt.within)
+				if got := r.status(n).State; got != store.StateSent {
+					t.Errorf("message state = %v, want sent", got)
+				}
+			})
+		})
+	}
+}
+
+func TestEarlyCatalogSyncsAreLimited(t *testing.T) {
+	inCatalog(t, catalogPolicy, func(t *testing.T, r *rig, s *fakeCatalogs) {
+		s.set(r, "a", "SMS_2", provider.AuditRejected)
+		s.since()
+		for i := range 30 {
+			r.putPolicy(catalogPolicy + strings.Repeat("#\n", i+1))
+			pass(time.Second)
+		}
+		if got := s.since(); len(got) < 3 || len(got) > 4 || slices.Contains(got, "b1") {
+			t.Errorf("routes queried during 30 policy changes = %v, want a1 three or four times", got)
+		}
+		r.skim(20 * time.Minute)
+		if got := len(s.since()); got > 10 {
+			t.Errorf("queries in the next 20 minutes = %d, want at most 10", got)
+		}
+		r.skim(time.Hour)
+		if got := len(s.since()); got != 12 {
+			t.Errorf("queries in the next hour = %d, want the 12 regular ones", got)
+		}
+	})
+}

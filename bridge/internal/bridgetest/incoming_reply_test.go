@@ -1,0 +1,204 @@
+package bridgetest
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"smppbridge/bridge"
+	"smppbridge/bridge/provider"
+	"smppbridge/smpp"
+	"smppbridge/store"
+)
+
+// replyPolicy has no rules that route incoming messages to an ESME account. So the bridge must
+// choose the account for a reply by looking up earlier messages to that phone.
+const replyPolicy = `
+signatures: [测试, 商店]
+templates:
+  - {code: SMS_1, class: otp, text: "验证码${code}。", phone_limit: false, vars: {code: {kind: digits}}}
+  - {code: SMS_3, class: promotion, text: "特价${item}。拒收请回复R", phone_limit: false, vars: {item: {kind: free, max: 500}}}
+routes:
+  - {name: main, kind: dysmsapi, endpoint: "127.0.0.1:1", workers: 4, qps: 1000}
+accounts:
+  - {system_id: bank, password_hash: "HASH", sign_name: 测试}
+  - {system_id: shop, password_hash: "HASH", sign_name: 商店, opt_out: {words: [R, TD, "0"], in: [START, "1"]}}
+  - {system_id: old, password_hash: "HASH", sign_name: 测试, incoming: {ignore_replies: true}}
+  - {system_id: dry, password_hash: "HASH", sign_name: 测试, dry_run: true}
+  - {system_id: strict, password_hash: "HASH", sign_name: 测试, opt_out: {classes: [promotion, otp]}}
+`
+
+const loginCode = "验证码123456。"
+
+func inReplyRig(t *testing.T, f func(*testing.T, *rig), change ...func(*bridge.Config)) {
+	t.Helper()
+	inIncomingRig(t, func(t *testing.T, r *rig) {
+		r.putPolicy(replyPolicy)
+		pass(time.Second)
+		f(t, r)
+	}, append(change, func(c *bridge.Config) { c.Session.EnquireLink = 1000 * time.Hour })...)
+}
+
+// reply returns an incoming message from upPhone. DestCode is the number extension that the
+// phone replied to. Here it imitates an extension chosen by Alibaba Cloud, which identifies no
+// ESME account.
+func (r *rig) reply(text string) provider.IncomingMessage {
+	return provider.IncomingMessage{Phone: upPhone, DestCode: "2493559", Text: text, SentAt: r.node.Now()}
+}
+
+// sendsToPhone submits a message of the given kind to upPhone. It does not request a receipt.
+func (r *rig) sendsToPhone(account, kind string) {
+	e := r.bind(account, smpp.Transmitter)
+	to := func(m *smpp.SubmitSM) {
+		m.SourceAddr, m.DestinationAddr, m.RegisteredDelivery = "95500", "+86"+upPhone, 0
+	}
+	switch kind {
+	case "code":
+		e.delivered(loginCode, to)
+	case "advert":
+		e.delivered(advert, to)
+	case "failed":
+		n := e.accepted(advert, to)
+		pass(time.Second)
+		r.reportFailure(n, "001")
+	case "long":
+		for i, text := range strings.SplitAfter(advert, "。") {
+			e.accepted(text, to, func(m *smpp.SubmitSM) {
+				m.ESMClass = smpp.ESMClassUDHI
+				m.ShortMessage = string(smpp.Concat{Ref: 7, Total: 2, Seq: uint8(i + 1)}.AppendUDH(nil)) + m.ShortMessage
+			})
+		}
+	}
+	pass(time.Second)
+}
+
+// wantOptedOut checks the opt-out lists of "bank", "shop" and "old". The argument "want" names
+// the accounts whose list must contain upPhone. The bridge must refuse a promotion to upPhone
+// from exactly those accounts.
+func (r *rig) wantOptedOut(want string) {
+	r.t.Helper()
+	for _, account := range []string{"bank", "shop", "old"} {
+		list, _, err := r.OptOuts(account, "", 10)
+		out := strings.Contains(want, account)
+		if err != nil || len(list) > 1 || (len(list) == 1) != out {
+			r.t.Fatalf("%s: opt-outs = %d, error = %v; want 1 for the accounts %q and 0 for the others", account, len(list), err, want)
+		}
+		if e := r.bind(account, smpp.Transmitter); out {
+			e.refused(advert, upPhone)
+		} else {
+			e.accepted(advert, toPhone(upPhone))
+		}
+	}
+}
+
+// TestReplyFindsItsAccount sends messages from several accounts to one phone, three hours
+// apart. The phone then replies. The test checks which account gets the reply, and which
+// accounts an opt-out applies to.
+func TestReplyFindsItsAccount(t *testing.T) {
+	const all = "bank shop old"
+	for _, tt := range []struct {
+		name, sent, text, sign string
+		late                   time.Duration
+		owner, out             string
+	}{
+		{name: "opt-out", sent: "shop:advert", text: "R", owner: "shop", out: "shop"},
+		{name: "one-time code after the promotion", sent: "shop:advert bank:code", text: "R", owner: "shop", out: "shop"},
+		{name: "a promotion in parts", sent: "shop:long bank:code", text: "TD", owner: "shop", out: "shop"},
+		{name: "other text", sent: "shop:advert bank:code", text: "回复内容", owner: "bank"},
+		{name: "the provider forwards the reply late", sent: "shop:advert bank:code", text: "回复内容", late: 4 * time.Hour, owner: "shop"},
+		{name: "wrong clock", sent: "shop:advert", text: "R", late: 8 * time.Hour, owner: "shop", out: "shop"},
+		{name: "two promotions", sent: "shop:advert bank:advert", text: "R", owner: "bank", out: "bank shop"},
+		{name: "signature", sent: "shop:advert bank:advert", text: "R", sign: "商店", owner: "shop", out: "shop"},
+		{name: "never arrived", sent: "shop:advert bank:failed dry:advert", text: "R", owner: "shop", out: "shop"},
+		{name: "ignore_replies", sent: "bank:code old:advert", text: "R", owner: store.NoOwner, out: "old"},
+		{name: "no promotion known", sent: "bank:code", text: "R", owner: "bank", out: all},
+		{name: "opt-out word that only one account uses", text: "0", owner: store.NoOwner, out: "shop"},
+		{name: "opt-out word of an account that sent nothing", sent: "bank:code", text: "0", owner: "bank", out: "shop"},
+		{name: "no earlier message", text: "退订", owner: store.NoOwner, out: all},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			inReplyRig(t, func(t *testing.T, r *rig) {
+				for step := range strings.FieldsSeq(tt.sent) {
+					account, kind, _ := strings.Cut(step, ":")
+					r.sendsToPhone(account, kind)
+					r.jump(1, 3*time.Hour)
+				}
+				m := r.reply(tt.text)
+				m.SignName, m.SentAt = tt.sign, m.SentAt.Add(-tt.late)
+				r.comes(m)
+				if got := r.state.Store.OutboxAccounts(); len(got) != 1 || got[0] != tt.owner {
+					t.Errorf("the reply is in the outboxes of %q, want only %q", got, tt.owner)
+				}
+				r.wantOptedOut(tt.out)
+			})
+		})
+	}
+}
+
+// If a reply has no DestCode, the bridge addresses the deliver_sm to the source_addr of the
+// original submit_sm.
+func TestReplyWithoutDestCode(t *testing.T) {
+	inReplyRig(t, func(t *testing.T, r *rig) {
+		r.sendsToPhone("shop", "advert")
+		m := r.reply("R")
+		m.DestCode = ""
+		r.comes(m)
+		if _, got := r.bind("shop", smpp.Receiver).incoming(); got.DestinationAddr != "95500" {
+			t.Errorf("destination_addr = %q, want 95500", got.DestinationAddr)
+		}
+		r.wantOptedOut("shop")
+	})
+}
+
+// TestOptOutWithoutOwner sends an opt-out reply that the bridge cannot attribute to an account.
+// Such an opt-out blocks the promotions of all accounts, but not their one-time codes. The
+// phone or an operator can undo the opt-out later.
+func TestOptOutWithoutOwner(t *testing.T) {
+	inReplyRig(t, func(t *testing.T, r *rig) {
+		// Pause sending, so that the bridge has no sent SMS to match the replies with.
+		r.Pause()
+		for range 2 {
+			m := r.reply("R")
+			r.comes(m)
+			r.bind("strict", smpp.Transmitter).accepted(loginCode, toPhone(upPhone))
+			pass(time.Second)
+			if n, err := r.SetOptOuts(t.Context(), "shop", []string{upPhone}, false); n != 1 || err != nil {
+				t.Errorf("SetOptOuts = %d, %v; want 1, nil", n, err)
+			}
+			pass(time.Second)
+			// A duplicate of the old opt-out must not undo the operator's opt-in.
+			r.comes(m)
+			r.wantOptedOut("bank old")
+		}
+		r.comes(r.reply("1")) // "1" is an opt-in word only for the account "shop"
+		r.wantOptedOut("bank old")
+		r.comes(r.reply("START"))
+		r.wantOptedOut("")
+	})
+}
+
+// An incoming message that belongs to no account is kept for 72 hours. The metrics count it
+// once, even if the provider repeats it. They do not report it as waiting for delivery.
+func TestIncomingWithoutOwnerIsKept(t *testing.T) {
+	reg := prometheus.NewRegistry()
+	inReplyRig(t, func(t *testing.T, r *rig) {
+		want := func(lines ...string) {
+			t.Helper()
+			pass(20 * time.Second)
+			for _, line := range lines {
+				if !strings.Contains(metricsPage(t, reg), "smppbridge_bridge_"+line+"\n") {
+					t.Errorf("missing metric line: %s", line)
+				}
+			}
+		}
+		m, bare := r.reply("回复内容"), r.reply("hello")
+		bare.DestCode = ""
+		r.comes(m, bare, m)
+		r.jump(1, 71*time.Hour)
+		want(`incoming_unowned 2`, `incoming_total{result="nobody"} 2`, `incoming_waiting 0`, `outbox_oldest_seconds 0`)
+		r.jump(1, time.Hour)
+		want(`incoming_unowned 0`, `incoming_deliveries_total{result="expired"} 0`)
+	}, func(c *bridge.Config) { c.Registerer = reg })
+}

@@ -1,0 +1,95 @@
+package bridgetest
+
+import (
+	"cmp"
+	"errors"
+	"strings"
+	"testing"
+	"time"
+
+	"smppbridge/bridge"
+	"smppbridge/bridge/policy"
+	"smppbridge/bridge/provider"
+	"smppbridge/smpp"
+	"smppbridge/store"
+)
+
+// wantWaits checks why message n is waiting. The string "want" lists the expected reasons, for
+// example "hours, route_paused two". A reason can be followed by a route name and an error
+// code.
+func (r *rig) wantWaits(n store.Number, want string) {
+	r.t.Helper()
+	w, err := r.Where(r.t.Context(), n.String())
+	var list []string
+	for _, x := range *cmp.Or(w.Waits, new([]bridge.Wait)) {
+		list = append(list, strings.TrimSpace(x.Reason+" "+x.Route+" "+x.Code))
+	}
+	if got := strings.Join(list, ", "); err != nil || got != want || len(list) > 0 && w.WaitsFor != (*w.Waits)[0].Reason {
+		r.t.Errorf("node %s: WaitsFor = %q, Waits = %q (%v); want %q", r.state.ID, w.WaitsFor, got, err, want)
+	}
+}
+
+// lateAdsPolicy returns a policy that allows promotions only from 09:00. The test clock starts
+// at 08:00 (UTC+8), so promotions have to wait.
+func lateAdsPolicy() string { return strings.Replace(waysPolicy, "08:00-21:00", "09:00-21:00", 1) }
+
+func TestWhereExplainsOnEachNode(t *testing.T) {
+	inFleet(t, 3, func(t *testing.T, f *fleet) {
+		f.putPolicy(lateAdsPolicy())
+		pass(time.Second)
+		is := func(n store.Number, want string) {
+			t.Helper()
+			pass(100 * time.Millisecond)
+			for _, m := range f.members {
+				m.wantWaits(n, want)
+			}
+		}
+		leader, e := f.at(1), f.at(2).bind("mixed", smpp.Transmitter)
+		ad := e.accepted("推a")
+		is(ad, "hours")
+		long := e.accepted("推a", sar(1, 2, 1))
+		is(long, "parts")
+		e.accepted("b", sar(1, 2, 2))
+		is(long, "hours")
+		// The message's template does not use the route "part", so the Where method must not
+		// report this pause.
+		leader.halt(policy.PauseRoute, "part", policy.PauseHold)
+		leader.halt(policy.PauseRoute, "rest", policy.PauseHold)
+		is(ad, "hours, route_paused rest")
+		leader.halt(policy.PauseTemplate, "SMS_5", policy.PauseHold)
+		leader.halt(policy.PauseAccount, "mixed", policy.PauseRefuse)
+		is(long, "account_paused, template_paused, hours, route_paused rest")
+		is(f.at(2).bind("slow", smpp.Transmitter).submits("知a", 9)[8], "queue")
+
+		f.api.mu.Lock()
+		f.api.send = func(provider.Call) provider.Answer { return unreachable }
+		f.api.mu.Unlock()
+		e = f.at(3).bind("one", smpp.Transmitter)
+		e.submits("知a", 9)
+		pass(time.Second)
+		stuck := e.accepted("知b")
+		is(stuck, "circuit_open one unreachable")
+		leader.Pause()
+		shared := f.at(3).bind("shared", smpp.Transmitter).accepted("知a")
+		// The message can still use route "two", so the failed route "one" is not reported.
+		is(shared, "sending_paused")
+		leader.halt(policy.PauseRoute, "two", policy.PauseHold)
+		is(shared, "circuit_open one unreachable, route_paused two, sending_paused")
+
+		f.links(func(_, _ *member, _ string) (time.Duration, error) { return 0, errors.New("unknown subject") })
+		f.at(2).wantWaits(stuck, "leader_unknown")
+	})
+}
+
+func TestWhereNamesMissingTemplatesAndSignatures(t *testing.T) {
+	inCatalog(t, catalogPolicy, func(t *testing.T, r *rig, s *fakeCatalogs) {
+		s.set(r, "a", "SMS_2", provider.AuditAbsent)
+		n := r.bind("one", smpp.Transmitter).accepted("知a")
+		r.wantWaits(n, "template_missing a1 absent, template_missing a2 absent")
+		s.set(r, "a", "测试", provider.AuditRejected)
+		s.set(r, "a", "SMS_2", provider.AuditPassed)
+		r.wantWaits(n, "signature_missing a1 rejected, signature_missing a2 rejected")
+		s.set(r, "a", "测试", provider.AuditPassed)
+		r.wantWaits(n, "")
+	})
+}
