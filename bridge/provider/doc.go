@@ -18,7 +18,7 @@
 //
 // Pass delivery reports and incoming messages to a [Sink]. If a response arrives after its call
 // has timed out, pass it to a [Settler]. The bridge implements both. Only bridge/upstream needs a
-// Settler, and cmd/smppbridged/node.go passes the bridge to it.
+// Settler, and cmd/smppbridged/internal/node/node.go passes the bridge to it.
 //
 // Start with the example (example_test.go). The main rule is that a client never guesses. If it
 // cannot know whether the provider has executed a call, it returns store.OutcomeUncertain.

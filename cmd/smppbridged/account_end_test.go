@@ -12,6 +12,7 @@ import (
 
 	"smppbridge/bridge/aliyun/aliyunsim"
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/smpp"
 	"smppbridge/store"
 )
@@ -73,7 +74,7 @@ func TestEndWaitingEndsScheduledMessagesAtOnce(t *testing.T) {
 func TestEndWaitingJudgesNoTextByItsFirstPart(t *testing.T) {
 	t.Parallel()
 	const both, onlyCodes = "templates: [SMS_100000001, SMS_100000003]}", "templates: [SMS_100000001]}"
-	s := startSystem(t, func(o *options) { o.Policy = bytes.Replace(o.Policy, []byte(onlyCodes), []byte(both), 1) })
+	s := startSystem(t, func(o *node.Options) { o.Policy = bytes.Replace(o.Policy, []byte(onlyCodes), []byte(both), 1) })
 	part := func(seq uint8, text string) func(*smpp.SubmitSM) {
 		return func(m *smpp.SubmitSM) {
 			whole := smpp.Concat{Ref: 7, Total: 2, Seq: seq}.AppendUDH(nil)
@@ -107,7 +108,7 @@ func TestNewAccountIsToldWhatItsNameStillHas(t *testing.T) {
 	site.user("lab2", "view", "otp")
 	old := s.bind("test", smpp.Transmitter)
 	old.mustSubmit(phone, "hello")
-	s.eventually("the receipt waits", func() bool { return store.OutboxSize(s.store, "test") == 1 })
+	s.eventually("the receipt waits", func() bool { return store.OutboxSize(s.Store, "test") == 1 })
 	root.expect(200, "POST /v1/accounts/test/keys",
 		`POST /v1/brakes {"kind":"account","name":"test"}`, `POST /v1/brakes {"kind":"prefix","name":"test:+234"}`,
 		`POST /v1/brakes {"kind":"prefix","name":"otp:+852"}`,
@@ -134,7 +135,7 @@ func TestNewAccountIsToldWhatItsNameStillHas(t *testing.T) {
 	wantTexts(t, root.expect(200, fmt.Sprintf(drop, `,"dry_run":true,"before":"2200-01-01T00:00:00Z"`)).body, "!2200-")
 	want(t, "dropped entries", root.expect(200, fmt.Sprintf(drop, "")).field("entries"), "1")
 	s.sync()
-	want(t, "entries that are left", store.OutboxSize(s.store, "test"), 0)
+	want(t, "entries that are left", store.OutboxSize(s.Store, "test"), 0)
 	s.bind("otp", smpp.Receiver)
 	root.expect(409, `POST /v1/outbox/drop {"account":"otp"}`)
 	root.expect(404, `POST /v1/outbox/drop {"account":"nobody"}`)
@@ -146,7 +147,7 @@ func TestOldCMPPSecretIsNamedUnlessItIsReplaced(t *testing.T) {
 	s := startSystem(t)
 	root := rootOf(s)
 	root.expect(200, `POST /v1/accounts {"account":"901234","protocol":"cmpp"}`)
-	withAccount := string(s.store.Policy().Doc)
+	withAccount := string(s.Store.Policy().Doc)
 	root.expect(200, "POST /v1/accounts/901234/remove {}")
 	_, body := postPolicy(s, adminapi.PolicyRequest{Document: withAccount, DryRun: true}, 200)
 	wantTexts(t, body, "smppctl key cmpp 901234 --now")
@@ -155,7 +156,7 @@ func TestOldCMPPSecretIsNamedUnlessItIsReplaced(t *testing.T) {
 
 func TestRemovalTakesOwnCapsAndDialects(t *testing.T) {
 	t.Parallel()
-	s := startSystem(t, func(o *options) {
+	s := startSystem(t, func(o *node.Options) {
 		o.Policy = bytes.Replace(o.Policy, []byte("binds: 5,"), []byte("binds: 5, dialects: [own, common],"), 1)
 		o.Policy = append(o.Policy, `caps:
   - {name: first, account: test, per: hour, limit: 5}
@@ -168,7 +169,7 @@ dialects:
 `...)
 	})
 	want(t, "version", rootOf(s).expect(200, "POST /v1/accounts/test/remove {}").field("version"), "2")
-	wantTexts(t, string(s.store.Policy().Doc), "shared", "others", "common", "!first", "!second", "!/own")
+	wantTexts(t, string(s.Store.Policy().Doc), "shared", "others", "common", "!first", "!second", "!/own")
 	rootOf(s).expect(200, "POST /v1/accounts/otp/remove {}")
 }
 
@@ -191,7 +192,7 @@ func TestOperatorSeesThePauseOfADepartment(t *testing.T) {
 func TestDepartmentIsToldThatItsMessagesWait(t *testing.T) {
 	t.Parallel()
 	api := newDatedAPI(t) // The node would correct a clock that differs from the API's.
-	s := api.startNode(t, api.option, func(o *options) {
+	s := api.startNode(t, api.option, func(o *node.Options) {
 		main := o.Policy[bytes.Index(o.Policy, []byte("  - {name: sim")):bytes.Index(o.Policy, []byte("accounts:"))]
 		spare := bytes.Replace(main, []byte("name: sim"), []byte("name: spare, only_named: true, templates: [SMS_100000003]"), 1)
 		o.Policy = []byte(strings.NewReplacer(string(main), string(main)+string(spare),

@@ -9,6 +9,7 @@ import (
 
 	"smppbridge/bridge/accounts"
 	"smppbridge/bridge/aliyun/aliyunsim"
+	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/smpp"
 	"smppbridge/store/journal/refused"
 )
@@ -50,7 +51,7 @@ test 12 ESME_RINVDSTADR bad_number`)
 
 func TestAccountCountsFailedMessages(t *testing.T) {
 	t.Parallel()
-	s := startSystem(t, func(o *options) { o.Paused = true })
+	s := startSystem(t, func(o *node.Options) { o.Paused = true })
 	s.bind("test", smpp.Transmitter).mustSubmit(phone, "private")
 	s.mustRequest(http.MethodPost, "/v1/cancel", `{"account":"test"}`, http.StatusOK, nil)
 	if err := s.sim.SetFaults(aliyunsim.Faults{{Kind: aliyunsim.FaultBusiness, Code: "isv.MOBILE_NUMBER_ILLEGAL"}}); err != nil {
@@ -95,7 +96,7 @@ func TestAccountsAndRefusalsOfThreeNodes(t *testing.T) {
 		missing := slices.Concat(page.Unanswered, binds.Unanswered, all.Unanswered)
 		return len(page.Refused) == 2 && len(missing) == 3 && missing[0].Node == follower.opts.NodeID
 	})
-	user := userAt(t, leader.httpAddr.String())
+	user := userAt(t, leader.HTTPAddr.String())
 	for _, path := range []string{"/accounts", "/accounts/otp", "/accounts/otp/refused", "/accounts/otp/password"} {
 		user.browse(200, path).shows("Node " + follower.opts.NodeID + " did not answer")
 	}

@@ -44,7 +44,7 @@ func TestEveryAdminOperationLimitsItsBodyFirst(t *testing.T) {
 			path := op.Path(nil, slices.Repeat([]string{"x"}, strings.Count(op.Pattern, "{"))...)
 			r := httptest.NewRequestWithContext(t.Context(), op.Method(), "http://127.0.0.1"+path, body)
 			r.ContentLength, r.RemoteAddr = length, "127.0.0.1:1"
-			s.node.admin.server.Handler.ServeHTTP(w, r)
+			s.AdminHandler().ServeHTTP(w, r)
 			if w.Code != http.StatusRequestEntityTooLarge || body.read > mayRead {
 				t.Errorf("%s with Content-Length %d: status %d after %d bytes, want 413 after at most %d", op.Pattern, length, w.Code, body.read, mayRead)
 			}
@@ -109,13 +109,13 @@ func TestSearchesByPhoneAndRefusalsAreAuditedOnceAMinute(t *testing.T) {
 	} {
 		user := fmt.Sprint("user", i)
 		s.tokens[user] = answerTo[adminapi.User](s, "admin", fmt.Sprintf(`POST /v1/users {"name":%q,"role":%q,"token":true}`, user, tt.role)).Secret
-		first := s.cluster.Now().Unix() / 60
+		first := s.Cluster.Now().Unix() / 60
 		for range 4 {
 			if resp, body := s.send(user, tt.request, "Content-Type: application/x-www-form-urlencoded"); tt.status != 0 && resp.StatusCode != tt.status {
 				t.Errorf("%.60s: response = %d %.200s, want %d", tt.request, resp.StatusCode, body, tt.status)
 			}
 		}
-		minutes := int(s.cluster.Now().Unix()/60 - first + 1)
+		minutes := int(s.Cluster.Now().Unix()/60 - first + 1)
 		got := auditLines(t, string(s.expect(200, "admin", "GET /v1/audit?by="+user)))
 		if len(got) == 0 || len(got) > minutes || !strings.HasPrefix(got[0], user+"|"+tt.want) {
 			t.Errorf("%.60s: entries = %q, want %q once in each of %d minutes", tt.request, got, tt.want, minutes)
@@ -157,7 +157,7 @@ func TestAccountsNamedLikePathsCanBeShownAndResumed(t *testing.T) {
 	doc := string(s.opts.Policy)
 	names := []string{".", "..", "/", "a/../b", "%2e%2e", "?#"}
 	for _, name := range names {
-		doc = strings.Replace(doc, "accounts:\n", fmt.Sprintf("accounts:\n  - {system_id: %q, password_hash: %q, sign_name: 阿里云测试}\n", name, s.policyInUse.Load().Accounts[0].PasswordHash), 1)
+		doc = strings.Replace(doc, "accounts:\n", fmt.Sprintf("accounts:\n  - {system_id: %q, password_hash: %q, sign_name: 阿里云测试}\n", name, s.PolicyInUse.Load().Accounts[0].PasswordHash), 1)
 	}
 	postPolicy(s.system, adminapi.PolicyRequest{Document: doc}, http.StatusOK)
 	for _, name := range names {

@@ -64,7 +64,7 @@ func (s *apiSite) logInViewer() {
 func (s *apiSite) newRequest(line string) (*http.Request, string) {
 	method, rest, _ := strings.Cut(strings.NewReplacer(s.values...).Replace(line), " ")
 	target, body, _ := strings.Cut(rest, " ")
-	req, err := http.NewRequestWithContext(s.t.Context(), method, "http://"+s.httpAddr.String()+target, strings.NewReader(body))
+	req, err := http.NewRequestWithContext(s.t.Context(), method, "http://"+s.HTTPAddr.String()+target, strings.NewReader(body))
 	if err != nil {
 		s.t.Fatal(err)
 	}
@@ -126,7 +126,7 @@ func asOperation(pattern string) string {
 func TestAdminOpenAPIHasTheServedRoutesAndTheirRoles(t *testing.T) {
 	t.Parallel()
 	s := startAPISite(t)
-	mux, roles := s.node.admin.api.Routes(), map[string]string{}
+	mux, roles := s.AdminAPI().Routes(), map[string]string{}
 	for _, call := range adminCalls {
 		req, _ := s.newRequest(call.request)
 		_, pattern := mux.Handler(req)

@@ -11,6 +11,7 @@ import (
 
 	"smppbridge/bridge"
 	"smppbridge/bridge/aliyun/aliyunsim"
+	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/configs"
 	"smppbridge/smpp"
 	"smppbridge/store"
@@ -41,7 +42,7 @@ func request(t *testing.T, method, url, body string) (int, string) {
 // admin sends a request to the admin listener.
 func (s *system) admin(method, path string) (int, string) {
 	s.t.Helper()
-	return request(s.t, method, "http://"+s.httpAddr.String()+path, "")
+	return request(s.t, method, "http://"+s.HTTPAddr.String()+path, "")
 }
 
 // push sends a POST request to the callback listener, where providers post their delivery
@@ -49,7 +50,7 @@ func (s *system) admin(method, path string) (int, string) {
 func (s *system) push(path, body string) (code int, answer string) {
 	s.t.Helper()
 	s.eventually("an answer other than 503", func() bool {
-		code, answer = request(s.t, http.MethodPost, "http://"+s.callbackAddr.String()+path, body)
+		code, answer = request(s.t, http.MethodPost, "http://"+s.CallbackAddr.String()+path, body)
 		return code != http.StatusServiceUnavailable
 	})
 	return code, answer
@@ -71,7 +72,7 @@ func decoded[T any](s *system, path string) (v T) {
 // During startup and shutdown, /healthz succeeds but /readyz fails.
 func TestReadyOnlyWhenReady(t *testing.T) {
 	t.Parallel()
-	s := startSystem(t, func(o *options) { // Long timeouts give testStopping time to inspect the draining node.
+	s := startSystem(t, func(o *node.Options) { // Long timeouts give testStopping time to inspect the draining node.
 		o.DrainTime, o.SMPP.ResponseTimeout = configs.Duration(time.Minute), configs.Duration(time.Minute)
 	})
 	code, body := s.admin(http.MethodGet, "/readyz")
@@ -94,7 +95,7 @@ func testStarting(t *testing.T, s *system) {
 	url := "http://" + opts.HTTP.Listen
 	failed := make(chan error, 1)
 	go func() {
-		_, err := start(t.Context(), opts)
+		_, err := node.Start(t.Context(), opts)
 		failed <- err
 	}()
 	s.eventually("/readyz reports that the node is starting", func() bool {
@@ -154,7 +155,7 @@ func TestStatusPauseResume(t *testing.T) {
 	c := s.bind("test", smpp.Transceiver)
 	code, _ := s.admin(http.MethodGet, "/v1/pause")
 	want(t, "GET /v1/pause", code, http.StatusMethodNotAllowed)
-	want(t, "paused after the GET request", s.bridge.Paused(), false)
+	want(t, "paused after the GET request", s.Bridge.Paused(), false)
 	code, body := s.admin(http.MethodPost, "/v1/pause")
 	if code != http.StatusOK || !strings.Contains(body, `"paused": true`) {
 		t.Errorf("POST /v1/pause: %d %s", code, body)
@@ -188,7 +189,7 @@ func TestStatusPauseResume(t *testing.T) {
 // /v1/messages/{id} shows a message's state, but neither its text nor the full phone number.
 func TestWhereIsMySMS(t *testing.T) {
 	t.Parallel()
-	s := startSystem(t, func(o *options) { o.Paused = true })
+	s := startSystem(t, func(o *node.Options) { o.Paused = true })
 	c := s.bind("test", smpp.Transceiver)
 	began := time.Now().Truncate(time.Millisecond)
 	id := c.mustSubmit("+86 139-1234-5678", "private", func(m *smpp.SubmitSM) { m.ValidityPeriod = "000000001000000R" })
@@ -198,7 +199,7 @@ func TestWhereIsMySMS(t *testing.T) {
 	if at := w.ExpiresAt.Add(-10 * time.Minute); at.Before(began) || at.After(answered) {
 		t.Errorf("expiry minus 10 minutes = %v, want between %v and %v", at, began, answered)
 	}
-	s.bridge.Resume()
+	s.Bridge.Resume()
 	c.receipt(id)
 	w = decoded[bridge.Where](s, "/v1/messages/"+id)
 	want(t, "message_id", w.MessageID, id)
@@ -271,7 +272,7 @@ func TestPushedReport(t *testing.T) {
 		}
 		want(t, "state after "+c.name, s.state(id), store.StateSent)
 	}
-	code, _ := request(t, http.MethodGet, "http://"+s.callbackAddr.String()+right+"/smsreport", "")
+	code, _ := request(t, http.MethodGet, "http://"+s.CallbackAddr.String()+right+"/smsreport", "")
 	want(t, "GET", code, http.StatusOK)
 
 	// Post the same delivery report twice. The duplicate must change nothing.

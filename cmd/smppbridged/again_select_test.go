@@ -20,10 +20,10 @@ func TestResendSelectsNoOtherMessage(t *testing.T) {
 	// Create an ambiguous message_id. The 16th message above has the hexadecimal id 0000000010.
 	// Add a message with the decimal id 0000000010, as if another cluster had accepted it
 	// yesterday.
-	at := s.store.Clock() - 86_400_000
+	at := s.Store.Clock() - 86_400_000
 	old := store.StepBatch{Previous: store.Lineage{1}, Lineage: store.Lineage{1}, First: 1, Last: 1}
 	old.Add(&store.Step{Kind: store.StepAccepted, Index: 1, Number: 10, At: at, AcceptedAt: at, Account: "old", Phone: phone, Shape: store.ShapeDec10})
-	want(t, "journal.Append error", s.journal.Append(&old), nil)
+	want(t, "journal.Append error", s.Journal.Append(&old), nil)
 	s.importAll()
 	for body, reason := range map[string]string{`{"account":"old"}`: "purged", `{"id":"0000000010","account":"test"}`: "delivered"} {
 		var answer adminapi.Again

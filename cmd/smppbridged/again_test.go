@@ -10,6 +10,7 @@ import (
 
 	"smppbridge/bridge/aliyun/aliyunsim"
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/smpp"
 	"smppbridge/store/journal"
 	"smppbridge/store/journal/forget"
@@ -17,7 +18,7 @@ import (
 
 func TestResendOnAllNodesAtOnce(t *testing.T) {
 	t.Parallel()
-	f := startThree(t, func(o *options) {
+	f := startThree(t, func(o *node.Options) {
 		o.Policy = bytes.Replace(o.Policy, []byte("system_id: test,"), []byte("system_id: test, keep_texts: true,"), 1)
 	})
 	s, other := f.leader()
@@ -32,15 +33,15 @@ func TestResendOnAllNodesAtOnce(t *testing.T) {
 	var requests sync.WaitGroup
 	for i, n := range f.nodes {
 		requests.Go(func() {
-			node := adminapi.Client{Addr: n.httpAddr.String()}
+			admin := adminapi.Client{Addr: n.HTTPAddr.String()}
 			var err error
-			answers[i], err = adminapi.ResendMessages.Call(t.Context(), node, adminapi.AgainRequest{Filter: journal.Filter{State: "failed"}}, nil)
+			answers[i], err = adminapi.ResendMessages.Call(t.Context(), admin, adminapi.AgainRequest{Filter: journal.Filter{State: "failed"}}, nil)
 			want(t, "error", err, nil)
 		})
 	}
 	requests.Wait()
 	want(t, "resent messages", answers[0].Count+answers[1].Count+answers[2].Count, 1)
-	s.eventually("the message is resent and the outbox is empty", func() bool { return f.smsCount() == 1 && s.store.Figures().Outbox == 0 })
+	s.eventually("the message is resent and the outbox is empty", func() bool { return f.smsCount() == 1 && s.Store.Figures().Outbox == 0 })
 
 	other.mustRequest("POST", "/v1/messages/redeliver", `{"id":"`+id+`"}`, 200, nil)
 	c.receipt(id)
@@ -53,12 +54,12 @@ func TestResendOnAllNodesAtOnce(t *testing.T) {
 // changes.
 func (s *system) importAll() {
 	s.sync()
-	want(s.t, "journal.Sync error", s.journal.Sync(s.t.Context()), nil)
+	want(s.t, "journal.Sync error", s.Journal.Sync(s.t.Context()), nil)
 }
 
 // journalContains reports whether any file of the journal contains the text.
 func (s *system) journalContains(text string) bool {
-	names, _ := filepath.Glob(filepath.Join(s.opts.DataDir, journalName, "*"))
+	names, _ := filepath.Glob(filepath.Join(s.opts.DataDir, node.JournalName, "*"))
 	for _, name := range names {
 		// Read errors are ignored, because the journal may have just deleted the file.
 		if b, _ := os.ReadFile(name); bytes.Contains(b, []byte(text)) {
@@ -125,7 +126,7 @@ func TestForgetReachesAllNodes(t *testing.T) {
 
 func TestNextStepNamesResendOnlyWhereItWorks(t *testing.T) {
 	t.Parallel()
-	s := startSystem(t, func(o *options) {
+	s := startSystem(t, func(o *node.Options) {
 		o.Policy = bytes.Replace(o.Policy, []byte("system_id: test,"), []byte("system_id: test, keep_texts: true,"), 1)
 	})
 	s.fault(aliyunsim.Fault{Kind: aliyunsim.FaultBusiness, Code: "isv.SMS_TEMPLATE_ILLEGAL", Count: 3})

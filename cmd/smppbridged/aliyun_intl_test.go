@@ -44,7 +44,7 @@ func startIntlSystem(t *testing.T, timeout time.Duration, moreRoutes string, fau
 	s.opts.Policy = fmt.Appendf(nil, intlPolicy+moreRoutes, hashOf(t, password), addr, timeout)
 	s.start()
 	s.endWithTest()
-	sim.SetReportURL("http://" + s.callbackAddr.String() + "/callback/" + callbackSecret + "/aliyun-intl")
+	sim.SetReportURL("http://" + s.CallbackAddr.String() + "/callback/" + callbackSecret + "/aliyun-intl")
 	return s
 }
 

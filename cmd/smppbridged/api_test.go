@@ -20,6 +20,7 @@ import (
 
 	"smppbridge/bridge/httpapi"
 	"smppbridge/cmd/internal/nodefiles"
+	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/configs"
 )
 
@@ -29,7 +30,7 @@ func readyOverTLS(s *system, cert *x509.Certificate) bool {
 	roots := x509.NewCertPool()
 	roots.AddCert(cert)
 	client := http.Client{Transport: &http.Transport{DisableKeepAlives: true, TLSClientConfig: &tls.Config{RootCAs: roots, ServerName: "localhost"}}}
-	resp, err := client.Get("https://" + s.apiAddr.String() + httpapi.PathReady)
+	resp, err := client.Get("https://" + s.APIAddr.String() + httpapi.PathReady)
 	return err == nil && resp.Body.Close() == nil && resp.StatusCode == http.StatusOK
 }
 
@@ -41,14 +42,14 @@ func TestAPIListenerReloadsCertificate(t *testing.T) {
 		t.Errorf("Check with missing certificate files: error = %v, want an api.tls error", err)
 	}
 	first := writePair(t, files.CertFile, files.KeyFile)
-	s := startSystem(t, func(o *options) { o.API = api })
+	s := startSystem(t, func(o *node.Options) { o.API = api })
 	s.eventually("/readyz succeeds over TLS", func() bool { return readyOverTLS(s, first) })
 	second := writePair(t, files.CertFile, files.KeyFile)
-	s.reloadCertificates(t.Context())
+	s.ReloadCertificates(t.Context())
 	if readyOverTLS(s, first) || !readyOverTLS(s, second) {
 		t.Error("the new certificate has not replaced the old one")
 	}
-	if len(expiringCertificates(s.node, second.NotAfter.Add(-time.Minute))) == 0 {
+	if len(node.ExpiringCertificates(s.Node, second.NotAfter.Add(-time.Minute))) == 0 {
 		t.Error("the node gives no warning although the certificate expires in one minute")
 	}
 	_, metrics := s.admin(http.MethodGet, "/metrics")
@@ -57,15 +58,15 @@ func TestAPIListenerReloadsCertificate(t *testing.T) {
 			t.Errorf("the metric smppbridge_api_%s is missing", name)
 		}
 	}
-	if problems, err := testutil.GatherAndLint(s.registry); err != nil || len(problems) > 0 {
+	if problems, err := testutil.GatherAndLint(s.Registry); err != nil || len(problems) > 0 {
 		t.Errorf("metric lint problems = %v, error = %v; want none", problems, err)
 	}
 }
 
 func TestAPIListenerFinishesRequestsAtStop(t *testing.T) {
 	t.Parallel()
-	s := startSystem(t, func(o *options) { o.API.Listen, o.DrainTime = "127.0.0.1:0", configs.Duration(waitTimeout) })
-	conn, err := net.Dial("tcp", s.apiAddr.String())
+	s := startSystem(t, func(o *node.Options) { o.API.Listen, o.DrainTime = "127.0.0.1:0", configs.Duration(waitTimeout) })
+	conn, err := net.Dial("tcp", s.APIAddr.String())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -140,9 +141,9 @@ func TestBothListenersServeTheManual(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t, devAccounts(t))
 	for address, title := range map[string]string{
-		s.apiAddr.String() + "/api/":                       "Send over HTTP",
-		s.apiAddr.String() + "/api/manual/zh/words.md":     "术语",
-		s.httpAddr.String() + "/manual/configs/RUNBOOK.md": "Runbook",
+		s.APIAddr.String() + "/api/":                       "Send over HTTP",
+		s.APIAddr.String() + "/api/manual/zh/words.md":     "术语",
+		s.HTTPAddr.String() + "/manual/configs/RUNBOOK.md": "Runbook",
 	} {
 		if status, body := request(t, http.MethodGet, "http://"+address, ""); status != http.StatusOK || !strings.Contains(body, "<h1>"+title+"</h1>") {
 			t.Errorf("%s: status = %d, want 200 and the title %q", address, status, title)
@@ -153,10 +154,10 @@ func TestBothListenersServeTheManual(t *testing.T) {
 func TestAdminListenerNamesAPIPort(t *testing.T) {
 	t.Parallel()
 	on, off := startSystem(t, devAccounts(t)), startSystem(t)
-	_, port, _ := net.SplitHostPort(on.apiAddr.String())
+	_, port, _ := net.SplitHostPort(on.APIAddr.String())
 	for s, advice := range map[*system]string{on: "listens on port " + port, off: "is off"} {
 		for path, method := range map[string]string{smsSend: http.MethodPost, smsMessages + "1": http.MethodGet} {
-			status, body := request(t, method, "http://"+s.httpAddr.String()+path, "")
+			status, body := request(t, method, "http://"+s.HTTPAddr.String()+path, "")
 			if status != http.StatusNotFound || !strings.Contains(body, `"code":3`) || !strings.Contains(body, advice) {
 				t.Errorf("%s %s: response = %d %s; want 404 with code 3 and %q", method, path, status, body, advice)
 			}

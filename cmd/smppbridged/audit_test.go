@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/store"
 )
 
@@ -29,10 +30,10 @@ func auditLines(t *testing.T, body string) (lines []string) {
 // survive a restart.
 func TestAuditLogAcrossUpgrade(t *testing.T) {
 	t.Parallel()
-	s := startSystem(t, func(o *options) { o.Cluster.HoldVersion = true })
+	s := startSystem(t, func(o *node.Options) { o.Cluster.HoldVersion = true })
 	for _, version := range []uint64{store.FirstReleaseVersion, store.Version} {
-		s.eventually("the cluster reaches the expected version", func() bool { return s.store.ClusterVersion() == version })
-		userAt(t, s.httpAddr.String()).expect(200, "POST /v1/resume", "GET /v1/cluster/snapshot")
+		s.eventually("the cluster reaches the expected version", func() bool { return s.Store.ClusterVersion() == version })
+		userAt(t, s.HTTPAddr.String()).expect(200, "POST /v1/resume", "GET /v1/cluster/snapshot")
 		warning := rootOf(s).expect(200, "GET /v1/audit").field("warning")
 		want(t, "a warning says why the log is empty", strings.Contains(warning, "upgraded"), version < store.Version)
 		s.stop()
@@ -43,15 +44,15 @@ func TestAuditLogAcrossUpgrade(t *testing.T) {
 	want(t, "entries", entries(), "[anonymous]|POST resume|| [anonymous]|GET cluster/snapshot||")
 	s.opts.Audit.Retention, s.opts.Cluster.HoldVersion = 1, true
 	s.restart()
-	want(t, "cluster version, which hold_version does not lower", s.store.ClusterVersion(), uint64(store.Version))
+	want(t, "cluster version, which hold_version does not lower", s.Store.ClusterVersion(), uint64(store.Version))
 	s.eventually("audit.retention hides the entries", func() bool { return entries() == "" })
 }
 
 func TestAuditLogNamesUsers(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
-	s.eventually("the cluster reaches the expected version", func() bool { return s.store.ClusterVersion() == store.Version })
-	guest := userAt(t, s.httpAddr.String())
+	s.eventually("the cluster reaches the expected version", func() bool { return s.Store.ClusterVersion() == store.Version })
+	guest := userAt(t, s.HTTPAddr.String())
 	secret := guest.add("duty1", "admin", false)
 	guest.expect(401, "POST /v1/pause") // A request without a login gets no entry.
 	user := guest.as(guest.expect(200, loginLine("duty1", secret)).field("token"))
@@ -59,7 +60,7 @@ func TestAuditLogNamesUsers(t *testing.T) {
 	rootOf(s).expect(200, "POST /v1/resume")
 	guest.expect(401, loginLine("duty1", "wrong"), loginLine(secret, "duty1"))
 	s.eventually("the node stores the failed logins by itself", func() bool {
-		records, _ := store.ReadAudit(s.store, 0, 9)
+		records, _ := store.ReadAudit(s.Store, 0, 9)
 		return len(records) == 6
 	})
 	want := []string{
@@ -79,13 +80,13 @@ func TestAuditLogHasVersionsFromFollowedFile(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	s := startSystem(t, watching(dir))
-	s.eventually("the cluster reaches the expected version", func() bool { return s.store.ClusterVersion() == store.Version })
+	s.eventually("the cluster reaches the expected version", func() bool { return s.Store.ClusterVersion() == store.Version })
 	doc := string(s.opts.Policy)
 	var entries []string
 	check := func(event string) {
 		t.Helper()
 		entries = append(entries, fmt.Sprintf("[file on n1]|apply policy file|version=%d|", len(entries)+1))
-		if got := auditLines(t, userAt(t, s.httpAddr.String()).expect(200, "GET /v1/audit").body); !slices.Equal(got, entries) {
+		if got := auditLines(t, userAt(t, s.HTTPAddr.String()).expect(200, "GET /v1/audit").body); !slices.Equal(got, entries) {
 			t.Errorf("entries after %s = %q, want %q", event, got, entries)
 		}
 	}

@@ -11,6 +11,7 @@ import (
 	"sync"
 	"testing"
 
+	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/smpp"
 	"smppbridge/store"
 )
@@ -19,7 +20,7 @@ import (
 // directory must stay empty.
 func TestDamagedBackupIsRefused(t *testing.T) {
 	t.Parallel()
-	from := startSystem(t, func(o *options) { o.HTTP.Listen = freeAddr(t) })
+	from := startSystem(t, func(o *node.Options) { o.HTTP.Listen = freeAddr(t) })
 	from.ask(http.MethodPost, "/v1/pause", "")
 	c := from.bind("test", smpp.Transceiver)
 	for i := range 150 {
@@ -27,7 +28,7 @@ func TestDamagedBackupIsRefused(t *testing.T) {
 	}
 	// Only one snapshot is read at a time.
 	first := slowClient{httptest.NewRecorder(), sync.OnceFunc(func() { rootOf(from).expect(429, "GET /v1/cluster/snapshot") })}
-	from.node.admin.server.Handler.ServeHTTP(first, httptest.NewRequest(http.MethodGet, "http://localhost/v1/cluster/snapshot", nil))
+	from.AdminHandler().ServeHTTP(first, httptest.NewRequest(http.MethodGet, "http://localhost/v1/cluster/snapshot", nil))
 	want(t, "type and staleness of a snapshot", first.Header().Get("Content-Type")+first.Header().Get("Smppbridge-Stale"), "application/octet-stream")
 	backup := from.backUp()
 	intact, err := os.ReadFile(backup)
@@ -73,15 +74,15 @@ func TestDamagedBackupIsRefused(t *testing.T) {
 	}
 
 	s.wantRecoverError(exitUsage, "use --backup", "--yes")
-	want(t, "error", os.Mkdir(filepath.Join(s.opts.DataDir, raftName), 0o700), nil) // a log without a state file
+	want(t, "error", os.Mkdir(filepath.Join(s.opts.DataDir, node.RaftName), 0o700), nil) // a log without a state file
 	s.wantRecoverError(exitUsage, "has data", "--backup", backup, "--yes")
 	if out := s.mustRecover("--backup", backup, "--replace"); strings.Contains(out, "no checksum") {
 		t.Errorf("the recover command warns about an intact backup:\n%s", out)
 	}
 	// A backup in the old format has no checksums. The node's state file has none either, so
 	// the test uses that file as an old backup.
-	plain := filepath.Join(s.opts.DataDir, stateName)
-	want(t, "error", os.RemoveAll(filepath.Join(s.opts.DataDir, raftName)), nil)
+	plain := filepath.Join(s.opts.DataDir, node.StateName)
+	want(t, "error", os.RemoveAll(filepath.Join(s.opts.DataDir, node.RaftName)), nil)
 	s.wantRecoverError(exitUsage, "has data", "--backup", plain, "--yes")
 	if out := s.mustRecover("--backup", plain, "--replace"); !strings.Contains(out, "no checksum") {
 		t.Errorf("the recover command does not warn that the backup has no checksums:\n%s", out)

@@ -66,7 +66,7 @@ func TestBadInputGetsItsStatus(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			e := smpptest.Dial(t, s.smppAddr.String())
+			e := smpptest.Dial(t, s.SMPPAddr.String())
 			e.Timeout = blockedAfter
 			d.Run(t, e, nil)
 			e.Close()
@@ -189,7 +189,7 @@ func TestNoiseBesideTraffic(t *testing.T) {
 		random := rand.New(rand.NewPCG(seed, n))
 		noise.Go(func() {
 			for range 40 {
-				if err := makeNoise(s.smppAddr.String(), random); err != nil {
+				if err := makeNoise(s.SMPPAddr.String(), random); err != nil {
 					t.Error(err)
 					return
 				}
@@ -202,15 +202,15 @@ func TestNoiseBesideTraffic(t *testing.T) {
 	noise.Wait()
 	healthy.check(t)
 	s.eventually("the connections that sent random data are closed", func() bool {
-		n, err := testutil.GatherAndCount(s.registry, "smppbridge_smpp_connections")
-		return err == nil && n == 1 && s.gauge("smppbridge_smpp_connections") == 1 && len(s.store.AllBinds()) == 1
+		n, err := testutil.GatherAndCount(s.Registry, "smppbridge_smpp_connections")
+		return err == nil && n == 1 && s.gauge("smppbridge_smpp_connections") == 1 && len(s.Store.AllBinds()) == 1
 	})
 }
 
 // gauge returns the value of a metric without labels.
 func (s *system) gauge(name string) float64 {
 	s.t.Helper()
-	families, err := s.registry.Gather()
+	families, err := s.Registry.Gather()
 	if err != nil {
 		s.t.Fatal(err)
 	}

@@ -9,7 +9,7 @@ import (
 
 func (s *system) spooled() int {
 	s.t.Helper()
-	files, err := os.ReadDir(s.spoolConfig().Dir)
+	files, err := os.ReadDir(s.SpoolConfig().Dir)
 	if err != nil {
 		s.t.Fatal(err)
 	}
@@ -32,14 +32,14 @@ func TestCallbackWithoutLeader(t *testing.T) {
 	returns, stays := f.nodes[0], f.nodes[1]
 	f.nodes[2].stop()
 	returns.stop()
-	stays.eventually("the cluster has no leader", func() bool { return stays.cluster.LeaderID() == "" })
-	code, _ := request(t, http.MethodGet, "http://"+stays.callbackAddr.String()+path, "")
+	stays.eventually("the cluster has no leader", func() bool { return stays.Cluster.LeaderID() == "" })
+	code, _ := request(t, http.MethodGet, "http://"+stays.CallbackAddr.String()+path, "")
 	want(t, "status of the URL check", code, http.StatusOK)
-	code, _ = request(t, http.MethodPost, "http://"+stays.callbackAddr.String()+path, up)
+	code, _ = request(t, http.MethodPost, "http://"+stays.CallbackAddr.String()+path, up)
 	want(t, "status of the push", code, http.StatusServiceUnavailable)
 	var encoded []byte
 	stays.eventually("the push is stored on disk", func() bool {
-		files, _ := filepath.Glob(filepath.Join(stays.spoolConfig().Dir, "*"))
+		files, _ := filepath.Glob(filepath.Join(stays.SpoolConfig().Dir, "*"))
 		for _, file := range files {
 			encoded, _ = os.ReadFile(file)
 		}
@@ -47,13 +47,13 @@ func TestCallbackWithoutLeader(t *testing.T) {
 	})
 
 	returns.start()
-	stays.eventually("the message is committed", func() bool { return stays.store.Figures().Incoming == 1 })
+	stays.eventually("the message is committed", func() bool { return stays.Store.Figures().Incoming == 1 })
 	stays.eventually("the other node stores a copy", func() bool {
-		return stays.spoolConfig().Copy(t.Context(), returns.opts.NodeID, encoded) == nil
+		return stays.SpoolConfig().Copy(t.Context(), returns.opts.NodeID, encoded) == nil
 	})
 	code, _ = returns.push(path, up)
 	want(t, "status of the repeated push", code, http.StatusOK)
 	stays.eventually("the spools are empty", func() bool { return stays.spooled()+returns.spooled() == 0 })
-	stays.eventually("the node has applied all committed entries", func() bool { return stays.cluster.Sync(t.Context()) == nil })
-	want(t, "incoming messages", int(stays.store.Figures().Incoming), 1)
+	stays.eventually("the node has applied all committed entries", func() bool { return stays.Cluster.Sync(t.Context()) == nil })
+	want(t, "incoming messages", int(stays.Store.Figures().Incoming), 1)
 }

@@ -8,6 +8,7 @@ import (
 	"smppbridge/bridge"
 	"smppbridge/bridge/aliyun/aliyunsim"
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/smpp"
 	"smppbridge/store"
 )
@@ -31,8 +32,8 @@ const (
 
 // withTwoTemplates adds the account "ship" with its own template. It also sets on_withdrawn to
 // "refuse" for the class "otp".
-func withTwoTemplates(t *testing.T) func(*options) {
-	return func(o *options) {
+func withTwoTemplates(t *testing.T) func(*node.Options) {
+	return func(o *node.Options) {
 		o.Policy = bytes.Replace(o.Policy, []byte("otp: {"), []byte("otp: {on_withdrawn: refuse, "), 1)
 		o.Policy = bytes.Replace(o.Policy, []byte("templates:\n"),
 			[]byte("templates:\n  - {code: SMS_100000002, class: notice, text: \"尊敬的${name}，您的订单${order}已发货，请注意查收。\"}\n"), 1)
@@ -90,7 +91,7 @@ func TestCatalogOfThreeNodes(t *testing.T) {
 func (w *catalogCluster) bindTransmitters() {
 	w.t.Helper()
 	w.hangUp()
-	w.nodes[0].eventually("all ESMEs have unbound", func() bool { return len(w.nodes[0].store.AllBinds()) == 0 })
+	w.nodes[0].eventually("all ESMEs have unbound", func() bool { return len(w.nodes[0].Store.AllBinds()) == 0 })
 	w.otp, w.ship, w.test = nil, nil, nil
 	for _, s := range w.nodes {
 		w.otp = append(w.otp, s.bind("otp", smpp.Transmitter))

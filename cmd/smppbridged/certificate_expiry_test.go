@@ -8,6 +8,7 @@ import (
 
 	"smppbridge/bridge/upstream"
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/configs"
 	"smppbridge/configs/certs"
 )
@@ -47,12 +48,12 @@ func TestExpiringCertificatesAreNamed(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s := startSystem(t, func(o *options) {
+	s := startSystem(t, func(o *node.Options) {
 		o.SMPP.TLS = configs.SMPPTLS{Listen: "127.0.0.1:0", CertFile: in("smpp.pem"), KeyFile: in("smpp.key"), ClientCA: in("smpp.ca")}
 		o.Cluster.TLS = configs.ClusterTLS{CertFile: in("peer.pem"), KeyFile: in("peer.key"), CAFile: in("peer.ca")}
 		o.Logins = map[string]*upstream.Credentials{"centre": login}
 	})
-	s.eventually("readiness", func() bool { return s.ready() == nil })
+	s.eventually("readiness", func() bool { return s.Ready() == nil })
 	answer := decoded[map[string]string](s, "/readyz")
 	for _, file := range []string{"smpp.pem", "smpp.ca", "peer.pem", "peer.ca", "centre.ca"} {
 		want := in(file) + " expires at"
@@ -69,12 +70,10 @@ func TestExpiringCertificatesAreNamed(t *testing.T) {
 		}
 	}
 	writeCertificates(t, in("smpp"), 90)
-	if _, err := s.certificates.Reload(); err != nil {
-		t.Fatal(err)
-	}
+	s.ReloadCertificates(t.Context())
 	_, metrics := s.admin("GET", "/metrics") // The lifetimes are 180 and 99 days.
 	wantTexts(t, metrics, "smpp_certificate_lifetime_seconds 1.55", "cluster_certificate_lifetime_seconds 8.55")
-	got := strings.Join(expiringCertificates(s.node, time.Now().AddDate(0, 0, 10)), "\n")
+	got := strings.Join(node.ExpiringCertificates(s.Node, time.Now().AddDate(0, 0, 10)), "\n")
 	if strings.Contains(got, in("smpp")) || !strings.Contains(got, in("peer.pem")+" expired at") {
 		t.Errorf("want a warning that peer.pem expired, and none for the renewed SMPP certificates; got:\n%s", got)
 	}

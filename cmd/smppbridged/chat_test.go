@@ -15,6 +15,8 @@ import (
 
 	"smppbridge/bridge/aliyun/aliyunsim"
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/smppbridged/internal/node"
+	"smppbridge/cmd/smppbridged/internal/service"
 	"smppbridge/configs"
 	"smppbridge/smpp"
 	"smppbridge/store"
@@ -28,7 +30,7 @@ type chatGroup struct {
 }
 
 // connect starts the robot, and returns an option that makes a node post to it.
-func (g *chatGroup) connect(t *testing.T) func(*options) {
+func (g *chatGroup) connect(t *testing.T) func(*node.Options) {
 	robot := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		var post struct{ Text struct{ Content string } }
 		g.mu.Lock()
@@ -44,7 +46,7 @@ func (g *chatGroup) connect(t *testing.T) func(*options) {
 	file := filepath.Join(t.TempDir(), "robot")
 	// The tests fail if a log has this key.
 	want(t, "error of WriteFile", os.WriteFile(file, []byte(robot.URL+"/cgi-bin/webhook/send?key="+callbackSecret), 0o600), nil)
-	return func(o *options) { o.Notify.URLFile, o.NotifyEvery = file, 100*time.Millisecond }
+	return func(o *node.Options) { o.Notify.URLFile, o.NotifyEvery = file, 100*time.Millisecond }
 }
 
 // posts counts the posts about the balance that contain the text.
@@ -82,18 +84,18 @@ func TestEmptyBalanceIsPostedOnceAndRecovers(t *testing.T) {
 	other.fault(balance)
 	c.mustSubmit("13900000002", "hello")
 	other.eventually("the group hears of the problem", func() bool { return group.posts("下一步：请到服务商控制台充值") > 0 })
-	user := userAt(t, other.httpAddr.String())
+	user := userAt(t, other.HTTPAddr.String())
 	user.browse(200, "/routes").shows(`"verdict bad"`, "Top up the account", `href="/manual/configs/RUNBOOK.md#route-stopped"`, `!<a href="/routes">Alibaba`)
 
-	other.eventually("the post is recorded", func() bool { return other.store.RecordCount("notified") > 0 })
-	other.eventually("the transfer", func() bool { return leader.cluster.Transfer(t.Context(), other.opts.NodeID) == nil })
+	other.eventually("the post is recorded", func() bool { return other.Store.RecordCount("notified") > 0 })
+	other.eventually("the transfer", func() bool { return leader.Cluster.Transfer(t.Context(), other.opts.NodeID) == nil })
 	want(t, "error of SetFaults", other.sim.SetFaults(nil), nil)
 	c.receipt(c.mustSubmit(phone, "hello again"))
 	other.eventually("the group hears of the recovery", func() bool { return group.posts("恢复】") > 0 })
 	want(t, "posts", group.posts(""), 2)
 	want(t, "severity after the recovery", severity(), "")
 	leader.eventually("the former leader's page has no problem", func() bool {
-		return !strings.Contains(userAt(t, leader.httpAddr.String()).browse(200, "/routes").html, "Top up the account")
+		return !strings.Contains(userAt(t, leader.HTTPAddr.String()).browse(200, "/routes").html, "Top up the account")
 	})
 }
 
@@ -111,7 +113,7 @@ func TestDailyPostCountsYesterday(t *testing.T) {
 		t.Skip("the messages could fall on two days")
 	}
 	var group chatGroup
-	s := startSystem(t, group.connect(t), func(o *options) { o.Notify.DailyAt = "00:00" })
+	s := startSystem(t, group.connect(t), func(o *node.Options) { o.Notify.DailyAt = "00:00" })
 	s.eventually("the first post", func() bool { return len(group.reports(today-1)) > 0 })
 	s.restart()
 
@@ -125,9 +127,9 @@ func TestDailyPostCountsYesterday(t *testing.T) {
 	awaitProblem(s, "Braked", "otp")
 	s.importAll()
 
-	tomorrow := newDailyPost(s.node)
+	tomorrow := node.NewDailyPost(s.Node)
 	tomorrow.Now = today.End
-	defer background(tomorrow.Run).wait()
+	defer service.Background(tomorrow.Run).Wait()
 	s.eventually("the next post", func() bool { return len(group.reports(today)) > 0 })
 	wantTexts(t, group.reports(today)[0], "受理 3 条：送达 2，失败 1，其他 0", "拒绝 1 条", "费用 0.00", "没有单价", "【警告】账号 otp 已暂停", "!偏低")
 	want(t, "posts across the restart", len(group.reports(today-1)), 1)
@@ -163,16 +165,16 @@ func TestDailyPostNamesSilentAccounts(t *testing.T) {
 	want(t, "error of Sync", history.Sync(t.Context()), nil)
 
 	var group chatGroup
-	s := startSystem(t, group.connect(t), func(o *options) { o.Notify.DailyAt = "00:00" })
+	s := startSystem(t, group.connect(t), func(o *node.Options) { o.Notify.DailyAt = "00:00" })
 	s.eventually("the first post", func() bool { return len(group.reports(today-1)) > 0 })
 	wantTexts(t, group.reports(today - 1)[0], "!账号")
 	rootOf(s).expect(200, `POST /v1/brakes {"kind":"account","name":"otp"}`)
 	awaitProblem(s, "Braked", "otp")
 
-	tomorrow := newDailyPost(s.node)
+	tomorrow := node.NewDailyPost(s.Node)
 	tomorrow.Now, tomorrow.Messages.Journal = today.End, history
 	tomorrow.Policy = func() *configs.Policy { return policy }
-	defer background(tomorrow.Run).wait()
+	defer service.Background(tomorrow.Run).Wait()
 	s.eventually("the next post", func() bool { return len(group.reports(today)) > 0 })
 	post := group.reports(today)[0]
 	wantTexts(t, post, "客户端："+phone[:3]+"****"+phone[7:]+", died, more-accounts0, ", "账号 otp 已暂停")

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"smppbridge/bridge/aliyun/aliyunsim"
+	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/configs"
 	"smppbridge/smpp"
 	"smppbridge/store"
@@ -44,8 +45,8 @@ func TestClockAfterAStopWithoutDate(t *testing.T) {
 			s.stop()
 			clock.set(0)
 			s.start()
-			s.cluster.AwaitClock(t.Context())
-			if err := s.cluster.ClockFault(); err != nil {
+			s.Cluster.AwaitClock(t.Context())
+			if err := s.Cluster.ClockFault(); err != nil {
 				t.Fatalf("ClockFault() after the first check = %v, want nil", err)
 			}
 			c := s.bind("test", smpp.Transceiver)
@@ -69,7 +70,7 @@ func TestClockOfTheMachineDoesNotSign(t *testing.T) {
 	s.start()
 	s.endWithTest()
 	awaitClockWarning(s, "behind the SMS API")
-	if _, err := s.sender.Find(t.Context(), "sim", "none", phone, right.now()); err != nil {
+	if _, err := s.Sender.Find(t.Context(), "sim", "none", phone, right.now()); err != nil {
 		t.Fatal(err)
 	}
 	s.bind("test", smpp.Transmitter).mustSubmit(phone, "hello")
@@ -86,7 +87,7 @@ func TestClockLeapsIntoTheHours(t *testing.T) {
 			api, clock := newDatedAPI(t), new(settableClock)
 			opens := time.Now().In(configs.ChinaTime).Add(7 * time.Hour)
 			hours := fmt.Sprintf(`notice: {hours: "%s-%s", validity: 3h`, opens.Format("15:04"), opens.Add(3*time.Hour).Format("15:04"))
-			s := api.startNode(t, clock.option, func(o *options) {
+			s := api.startNode(t, clock.option, func(o *node.Options) {
 				o.Policy = bytes.Replace(o.Policy, []byte("notice: {validity: 1h"), []byte(hours), 1)
 			})
 			c := s.bind("test", smpp.Transceiver)

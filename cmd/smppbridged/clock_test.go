@@ -12,6 +12,7 @@ import (
 	"smppbridge/bridge/aliyun/aliyunsim"
 	"smppbridge/bridge/provider"
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/smpp"
 	"smppbridge/store"
 )
@@ -21,9 +22,9 @@ const tenYears = 10 * 365 * 24 * time.Hour
 // A settableClock runs at an offset from the machine's clock.
 type settableClock struct{ offset atomic.Int64 }
 
-func (c *settableClock) set(d time.Duration) { c.offset.Store(int64(d)) }
-func (c *settableClock) now() time.Time      { return time.Now().Add(time.Duration(c.offset.Load())) }
-func (c *settableClock) option(o *options)   { o.Now = c.now }
+func (c *settableClock) set(d time.Duration)    { c.offset.Store(int64(d)) }
+func (c *settableClock) now() time.Time         { return time.Now().Add(time.Duration(c.offset.Load())) }
+func (c *settableClock) option(o *node.Options) { o.Now = c.now }
 
 // A datedAPI wraps the SMS API simulator and sets the HTTP Date header from an adjustable
 // clock. Nodes check their own clocks against that header. A datedAPI can also delay a SendSms
@@ -54,7 +55,7 @@ func newDatedAPI(t *testing.T) *datedAPI {
 	return a
 }
 
-func (a *datedAPI) startNode(t *testing.T, change ...func(*options)) *system {
+func (a *datedAPI) startNode(t *testing.T, change ...func(*node.Options)) *system {
 	s := newSystem(t, a.sim, a.addr, change...)
 	s.start()
 	s.endWithTest()
@@ -65,14 +66,14 @@ func awaitClockWarning(s *system, text string) {
 	s.t.Helper()
 	s.eventually("the log reports a wrong clock, and /readyz contains: "+text, func() bool {
 		_, body := s.admin(http.MethodGet, "/readyz")
-		return strings.Contains(body, text) && s.cluster.Figures().ClockWrong && strings.Contains(s.logs.String(), "clock is wrong")
+		return strings.Contains(body, text) && s.Cluster.Figures().ClockWrong && strings.Contains(s.logs.String(), "clock is wrong")
 	})
 }
 
 func awaitRightTime(s *system) {
 	s.t.Helper()
 	s.eventually("the node and the store have the correct time", func() bool {
-		return time.Since(s.cluster.Now().Round(0)).Abs() < time.Minute && time.Until(store.FromMillis(s.store.Clock())) < time.Minute
+		return time.Since(s.Cluster.Now().Round(0)).Abs() < time.Minute && time.Until(store.FromMillis(s.Store.Clock())) < time.Minute
 	})
 }
 
@@ -103,10 +104,10 @@ func checkClockJump(s *system, api *datedAPI, clock *settableClock, leap time.Du
 	api.hold <- func() { close(called); <-leapt }
 	submit("13900139003")
 	mustReceive(s.t, called, "SendSms call")
-	s.bridge.Pause()
+	s.Bridge.Pause()
 	submit("13900139004")
 	clock.set(leap)
-	s.bridge.Resume()
+	s.Bridge.Resume()
 	close(leapt)
 	if leap.Abs() > time.Minute {
 		awaitClockWarning(s, "the SMS API")
@@ -128,7 +129,7 @@ func TestClockLeapOnOneNode(t *testing.T) {
 			s := api.startNode(t, clock.option)
 			checkClockJump(s, api, clock, leap)
 			clock.set(0)
-			s.eventually("the clock warning is cleared", func() bool { return s.cluster.ClockFault() == nil })
+			s.eventually("the clock warning is cleared", func() bool { return s.Cluster.ClockFault() == nil })
 		})
 	}
 }
@@ -162,14 +163,14 @@ func TestClockOfTheStateRecovers(t *testing.T) {
 			t.Parallel()
 			api := newDatedAPI(t)
 			api.set(lead)
-			s := api.startNode(t, api.option, func(o *options) { o.Cluster.HoldVersion = true })
+			s := api.startNode(t, api.option, func(o *node.Options) { o.Cluster.HoldVersion = true })
 			c := s.bind("test", smpp.Transmitter)
 			ids := map[string]string{"13900139001": c.mustSubmit("13900139001", "reported")}
 			s.eventually("the first message is final", func() bool { return s.state(ids["13900139001"]) == store.StateFinal })
-			s.bridge.Pause()
+			s.Bridge.Pause()
 			ids["13900139002"] = c.mustSubmit("13900139002", "waits")
 			for _, out := range []bool{true, false} {
-				if _, err := s.bridge.SetOptOuts(t.Context(), "test", []string{"13900139001"}, out); err != nil {
+				if _, err := s.Bridge.SetOptOuts(t.Context(), "test", []string{"13900139001"}, out); err != nil {
 					t.Fatal(err)
 				}
 			}
@@ -188,10 +189,10 @@ func TestClockOfTheStateRecovers(t *testing.T) {
 			if got := s.state(scheduled); got != store.StateAccepted {
 				t.Errorf("state of the scheduled message = %v, want accepted", got)
 			}
-			if err := s.bridge.Incoming(t.Context(), []provider.IncomingMessage{{Phone: "13900139001", Text: "TD", SentAt: time.Now()}}); err != nil {
+			if err := s.Bridge.Incoming(t.Context(), []provider.IncomingMessage{{Phone: "13900139001", Text: "TD", SentAt: time.Now()}}); err != nil {
 				t.Fatal(err)
 			}
-			if list, _, err := s.bridge.OptOuts("test", "", 10); len(list) != 1 {
+			if list, _, err := s.Bridge.OptOuts("test", "", 10); len(list) != 1 {
 				t.Errorf("opt-outs = %v, error = %v; want one opt-out from the incoming message", list, err)
 			}
 		})
@@ -242,7 +243,7 @@ func TestClockWrongAtAStart(t *testing.T) {
 	scheduled := c.mustSubmit("13900139001", "hello", scheduledIn(6*time.Hour))
 	c.receipt(c.mustSubmit("13900139002", "hello"))
 	awaitClockWarning(s, "ahead of the SMS API")
-	userAt(t, s.httpAddr.String()).with(adminapi.LanguageHeader, "zh").browse(http.StatusOK, "/readyz").shows("本节点的时钟比短信服务商快 ")
+	userAt(t, s.HTTPAddr.String()).with(adminapi.LanguageHeader, "zh").browse(http.StatusOK, "/readyz").shows("本节点的时钟比短信服务商快 ")
 	for to, offset := range map[string]time.Duration{"13900139003": 8 * time.Hour, "13900139004": -tenYears} {
 		awaitRightTime(s)
 		s.hangUp()

@@ -20,8 +20,8 @@ func TestRefusedLeaveChangesNothing(t *testing.T) {
 		code, body = s.ask(http.MethodPost, "/v1/cluster/leave", "{}")
 		return code != http.StatusServiceUnavailable
 	})
-	if code != http.StatusConflict || s.draining.Load() {
-		t.Fatalf("leave request: response = %d %s, draining = %v; want status 409 and false", code, body, s.draining.Load())
+	if code != http.StatusConflict || s.Stopping() {
+		t.Fatalf("leave request: response = %d %s, draining = %v; want status 409 and false", code, body, s.Stopping())
 	}
 	c.mustSubmit(phone, "private")
 }

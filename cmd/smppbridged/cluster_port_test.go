@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"smppbridge/cmd/smppbridged/internal/node"
 )
 
 // Nodes talk to each other on the cluster port. This port must present the configured
@@ -12,8 +14,8 @@ import (
 func TestClusterPortSpeaksTLS(t *testing.T) {
 	t.Parallel()
 	dir, ca := t.TempDir(), newClusterCA(t)
-	s := startSystem(t, func(o *options) { o.Cluster.TLS = clusterFiles(t, dir, ca, time.Hour) })
-	c, err := tls.Dial("tcp", s.cluster.Addr(), &tls.Config{InsecureSkipVerify: true})
+	s := startSystem(t, func(o *node.Options) { o.Cluster.TLS = clusterFiles(t, dir, ca, time.Hour) })
+	c, err := tls.Dial("tcp", s.Cluster.Addr(), &tls.Config{InsecureSkipVerify: true})
 	if err != nil {
 		t.Fatalf("handshake: %v", err)
 	}
@@ -32,6 +34,6 @@ func TestClusterPortSpeaksTLS(t *testing.T) {
 // A new cluster takes its cluster_id from the configuration.
 func TestClusterIDIsTheConfigurations(t *testing.T) {
 	t.Parallel()
-	s := startSystem(t, func(o *options) { o.Cluster.ClusterID = "lhr7" })
-	want(t, "cluster_id", s.store.ClusterID(), "lhr7")
+	s := startSystem(t, func(o *node.Options) { o.Cluster.ClusterID = "lhr7" })
+	want(t, "cluster_id", s.Store.ClusterID(), "lhr7")
 }

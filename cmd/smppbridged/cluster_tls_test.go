@@ -10,9 +10,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/prometheus/client_golang/prometheus"
-
 	"smppbridge/cluster"
+	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/configs"
 	"smppbridge/configs/certs"
 )
@@ -52,7 +51,7 @@ const peerExpiryMetric = "smppbridge_cluster_certificate_expiry_timestamp_second
 func TestClusterCertificates(t *testing.T) {
 	t.Parallel()
 	dir, ca := t.TempDir(), newClusterCA(t)
-	s := startSystem(t, func(o *options) { o.Cluster.TLS = clusterFiles(t, dir, ca, time.Hour) })
+	s := startSystem(t, func(o *node.Options) { o.Cluster.TLS = clusterFiles(t, dir, ca, time.Hour) })
 	endsIn := func() time.Duration { return time.Until(time.Unix(int64(s.gauge(peerExpiryMetric)), 0)) }
 	if left := endsIn(); left < 50*time.Minute || left > time.Hour {
 		t.Errorf("the certificate expires in %v, want 1h", left)
@@ -61,7 +60,7 @@ func TestClusterCertificates(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	hangups := make(chan os.Signal)
-	go reloadOn(ctx, hangups, s.node, filepath.Join(dir, "none.yaml"), new(slog.LevelVar))
+	go s.ReloadOn(ctx, hangups, filepath.Join(dir, "none.yaml"), new(slog.LevelVar))
 	hangups <- syscall.SIGHUP
 	s.eventually("the new certificate is used", func() bool { return endsIn() > 4*time.Hour })
 	clusterFiles(t, dir, newClusterCA(t), 9*time.Hour)
@@ -84,7 +83,7 @@ func TestNoClusterCertificates(t *testing.T) {
 	}
 }
 
-// clusterTLS sets up TLS for both incoming and outgoing cluster connections. If Names restricts
+// The node sets up TLS for both incoming and outgoing cluster connections. If Names restricts
 // the allowed certificates, the list must include the node's own name. Error messages must
 // mention the configuration key "cluster.tls".
 func TestClusterTLSReachesTheCluster(t *testing.T) {
@@ -102,18 +101,19 @@ func TestClusterTLSReachesTheCluster(t *testing.T) {
 		{"the node's name is not allowed", func(c *configs.ClusterTLS) { c.Names = []string{"n2"} }, false, "cluster.tls: TLS certificate "},
 		{"no CA", func(c *configs.ClusterTLS) { c.CAFile += "x" }, false, "cluster.tls: read TLS CA: "},
 	} {
-		n := &node{registry: prometheus.NewRegistry(), log: slog.New(slog.DiscardHandler)}
-		n.opts.Cluster.TLS = files
-		tt.change(&n.opts.Cluster.TLS)
+		sim, addr := newSimulator(t)
+		s := newSystem(t, sim, addr)
+		s.opts.Cluster.TLS = files
+		tt.change(&s.opts.Cluster.TLS)
 		var cfg cluster.Config
-		err := n.clusterTLS(&cfg)
+		s.opts.Host.Cluster = func(c *cluster.Config) { cfg = *c }
+		err := s.tryStart()
 		if (err == nil) != (tt.want == "") || err != nil && !strings.Contains(err.Error(), tt.want) {
 			t.Errorf("%s: error = %v, want %q", tt.name, err, tt.want)
 		}
 		if (cfg.ServerTLS != nil) != tt.used || (cfg.ClientTLS != nil) != tt.used {
 			t.Errorf("%s: ServerTLS set = %v, ClientTLS set = %v; want %v for both", tt.name, cfg.ServerTLS != nil, cfg.ClientTLS != nil, tt.used)
 		}
-		n.undo.log = n.log
-		n.undo.run(t.Context())
+		s.stop()
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"smppbridge/cmd/internal/cmpp"
+	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/smpp"
 )
 
@@ -20,7 +21,7 @@ import (
 func BenchmarkAccept(b *testing.B) {
 	const text = "your code is 471153"
 	b.Run("SMPP", func(b *testing.B) {
-		conn, err := net.Dial("tcp", startPausedNode(b).smppAddr.String())
+		conn, err := net.Dial("tcp", startPausedNode(b).SMPPAddr.String())
 		benchMust(b, err)
 		_, err = conn.Write(smpp.Append(nil, 0, 1, &smpp.Bind{Type: smpp.Transmitter, SystemID: "test", Password: "secret", InterfaceVersion: 0x34}))
 		benchMust(b, err)
@@ -29,14 +30,14 @@ func BenchmarkAccept(b *testing.B) {
 		measureAccepts(b, conn, smpp.Append(nil, 0, 0, &smpp.SubmitSM{DestinationAddr: phone, ShortMessage: text, RegisteredDelivery: 1}), 12, 27, 11)
 	})
 	b.Run("CMPP", func(b *testing.B) {
-		conn, err := net.Dial("tcp", startPausedNode(b).cmppAddr.String())
+		conn, err := net.Dial("tcp", startPausedNode(b).CMPPAddr.String())
 		benchMust(b, err)
 		benchMust(b, cmpp.NewClient(conn, cmpp.V3).Login(devCMPPAccount, "secret"))
 		measureAccepts(b, conn, cmpp.Append(nil, cmpp.V3, cmpp.Header{Command: cmpp.SubmitID}, sms(text, phone)), 8, 24, 23)
 	})
 }
 
-func startPausedNode(b *testing.B) *node {
+func startPausedNode(b *testing.B) *node.Node {
 	const anyPort = "127.0.0.1:0"
 	log := slog.New(slog.DiscardHandler)
 	sim, err := startSimulator(b.Context(), anyPort, false, log)
@@ -45,9 +46,9 @@ func startPausedNode(b *testing.B) *node {
 	opts, err := devOptions(devFlags{smpp: anyPort, cmpp: anyPort, http: anyPort, callback: anyPort, cluster: anyPort, data: b.TempDir(), paused: true}, sim.addr)
 	benchMust(b, err)
 	opts.Log = log
-	n, err := start(context.WithoutCancel(b.Context()), opts)
+	n, err := node.Start(context.WithoutCancel(b.Context()), opts)
 	benchMust(b, err)
-	b.Cleanup(func() { benchMust(b, n.wait(b.Context())) })
+	b.Cleanup(func() { benchMust(b, n.Wait(b.Context())) })
 	devCMPPHelp(b.Context(), n)
 	return n
 }

@@ -58,7 +58,7 @@ func (c *cmppClient) rest() map[cmpp.Command]int {
 
 func (s *system) replies(phone, destCode, text string) {
 	s.t.Helper()
-	s.sim.SetIncomingURL("http://" + s.callbackAddr.String() + "/callback/" + callbackSecret + "/smsup")
+	s.sim.SetIncomingURL("http://" + s.CallbackAddr.String() + "/callback/" + callbackSecret + "/smsup")
 	_, err := s.sim.Receive(aliyunsim.SmsUp{Phone: phone, Content: text, DestCode: destCode})
 	want(s.t, "error of the reply", err, nil)
 }
@@ -83,7 +83,7 @@ func TestCMPPVersionOfTheAccount(t *testing.T) {
 		account       string
 		names, speaks cmpp.Version
 	}{{"three", 0, cmpp.V3}, {"three", 1, cmpp.V3}, {"two", cmpp.V3, cmpp.V2}, {"two", 0x40, cmpp.V2}} {
-		c := dialCMPP(t, s.cmppAddr.String(), tt.speaks)
+		c := dialCMPP(t, s.CMPPAddr.String(), tt.speaks)
 		login := &cmpp.Connect{Account: tt.account, Authenticator: cmpp.Authenticator(tt.account, cmppSecret, 0), Version: tt.names}
 		_, body := c.exchange(c.pdu(cmpp.ConnectID, login))
 		var got cmpp.ConnectResp
@@ -104,7 +104,7 @@ func TestCMPPReportsKeepTheWindow(t *testing.T) {
 	c := s.login(cmpp.V3, "a")
 	c.accepts(sms("hello", cmppNumbers("139", 30)...))
 	s.eventually("30 reports in the outbox", func() bool {
-		list, _ := s.store.Outbox("a", 0, 100) // An error gives an empty list.
+		list, _ := s.Store.Outbox("a", 0, 100) // An error gives an empty list.
 		return len(list) == 30
 	})
 	c.unanswered(16)
@@ -175,7 +175,7 @@ func TestCMPPLongReplyComesTogether(t *testing.T) {
 	c.answer(0, parts(1, 2, 3)...)
 	c.answer(0, parts(4)...)
 	s.eventually("an empty outbox", func() bool {
-		list, err := s.store.Outbox("a", 0, 1)
+		list, err := s.Store.Outbox("a", 0, 1)
 		return err == nil && len(list) == 0
 	})
 }

@@ -15,7 +15,7 @@ func TestCMPPLoginReplacesOnlyADeadConnection(t *testing.T) {
 	s := startCMPP(t, []string{"one"})
 	rootOf(s).expect(200, `POST /v1/accounts/one/settings {"settings":{"binds":"1"}}`)
 	first := s.login(cmpp.V2, "one")
-	logsIn := func() bool { return dialCMPP(t, s.cmppAddr.String(), cmpp.V2).Login("one", cmppSecret) == nil }
+	logsIn := func() bool { return dialCMPP(t, s.CMPPAddr.String(), cmpp.V2).Login("one", cmppSecret) == nil }
 	probed := make(chan struct{})
 	go func() {
 		defer close(probed)

@@ -13,6 +13,7 @@ import (
 
 	"smppbridge/bridge/aliyun/aliyunsim"
 	"smppbridge/cmd/internal/cmpp"
+	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/smpp"
 	"smppbridge/smpp/smpptest"
 )
@@ -20,8 +21,8 @@ import (
 const cmppSecret = "888888"
 
 // cmppAccounts opens the CMPP port and adds accounts, each given as its system_id and more keys.
-func cmppAccounts(accounts ...string) func(*options) {
-	return func(o *options) {
+func cmppAccounts(accounts ...string) func(*node.Options) {
+	return func(o *node.Options) {
 		o.CMPP.Listen = "127.0.0.1:0"
 		for _, a := range accounts {
 			o.Policy = fmt.Appendf(o.Policy, "  - {protocol: cmpp, binds: 50, sign_name: 阿里云测试, system_id: %s}\n", a)
@@ -29,7 +30,7 @@ func cmppAccounts(accounts ...string) func(*options) {
 	}
 }
 
-func startCMPP(t *testing.T, accounts []string, change ...func(*options)) *system {
+func startCMPP(t *testing.T, accounts []string, change ...func(*node.Options)) *system {
 	t.Parallel()
 	s := startSystem(t, append(change, cmppAccounts(accounts...))...)
 	for _, a := range accounts {
@@ -76,7 +77,7 @@ func dialCMPP(t *testing.T, addr string, v cmpp.Version) *cmppClient {
 
 func (s *system) login(v cmpp.Version, account string) *cmppClient {
 	s.t.Helper()
-	c := dialCMPP(s.t, s.cmppAddr.String(), v)
+	c := dialCMPP(s.t, s.CMPPAddr.String(), v)
 	c.must(c.Login(account, cmppSecret))
 	return c
 }
@@ -172,7 +173,7 @@ func cmppNumbers(prefix string, n int) (list []string) {
 
 func TestCMPPLogins(t *testing.T) {
 	s := startCMPP(t, []string{`"901234"`, "abc", "tx, bind: {types: [transmitter]}"},
-		cmppAccounts("bare"), func(o *options) { o.SMPP.Proxy.From, o.API.Listen = []string{"127.0.0.1"}, "127.0.0.1:0" })
+		cmppAccounts("bare"), func(o *node.Options) { o.SMPP.Proxy.From, o.API.Listen = []string{"127.0.0.1"}, "127.0.0.1:0" })
 	connect := func(account, hashed, secret string, v cmpp.Version) string {
 		m := &cmpp.Connect{Account: account, Authenticator: cmpp.Authenticator(hashed, secret, 1), Version: v, Timestamp: 1}
 		return hex.EncodeToString(cmpp.Append(nil, v, cmpp.Header{Command: cmpp.ConnectID}, m))
@@ -196,7 +197,7 @@ func TestCMPPLogins(t *testing.T) {
 		{"SMPP account", connect("test", "test", password, v3), v3, 5},
 	} {
 		pdu, _ := hex.DecodeString(c.pdu)
-		client, login, got, wanted := dialCMPP(t, s.cmppAddr.String(), c.v), cmpp.Connect{}, cmpp.ConnectResp{}, cmpp.ConnectResp{Status: c.status, Version: c.v}
+		client, login, got, wanted := dialCMPP(t, s.CMPPAddr.String(), c.v), cmpp.Connect{}, cmpp.ConnectResp{}, cmpp.ConnectResp{Status: c.status, Version: c.v}
 		if _ = cmpp.Decode(pdu[cmpp.HeaderLen:], c.v, &login); c.status == 0 {
 			wanted.Authenticator = login.ServerAuthenticator(c.v, cmppSecret)
 		}
@@ -215,16 +216,16 @@ func TestCMPPLogins(t *testing.T) {
 	s.shows("/v1/accounts/bare", "no CMPP secret")
 
 	// The secret opens neither SMPP nor HTTP.
-	e := smpptest.Dial(t, s.smppAddr.String())
+	e := smpptest.Dial(t, s.SMPPAddr.String())
 	e.Send(&smpp.Bind{Type: smpp.Transceiver, SystemID: "abc", Password: cmppSecret, SystemType: "CMPP", InterfaceVersion: 0x34})
 	h, _ := e.Next()
 	want(t, "status of an SMPP bind", h.Status, smpp.StatusBindFail)
-	code, _ := request(t, http.MethodPost, "http://abc:"+cmppSecret+"@"+s.apiAddr.String()+"/api/sms/send", "{}")
+	code, _ := request(t, http.MethodPost, "http://abc:"+cmppSecret+"@"+s.APIAddr.String()+"/api/sms/send", "{}")
 	want(t, "status of an HTTP request", code, http.StatusUnauthorized)
 
 	// A client with an old secret sends a new authenticator each time. It locks out only itself.
 	from := func(ip, secret string, timestamp uint32) *cmppClient {
-		c := dialCMPP(t, s.cmppAddr.String(), v2)
+		c := dialCMPP(t, s.CMPPAddr.String(), v2)
 		m := &cmpp.Connect{Account: "abc", Authenticator: cmpp.Authenticator("abc", secret, timestamp), Timestamp: timestamp}
 		_, err := c.Write(append([]byte("PROXY TCP4 "+ip+" 127.0.0.1 1 2\r\n"), c.pdu(cmpp.ConnectID, m)...))
 		c.must(err)
@@ -246,7 +247,7 @@ func TestCMPPLogins(t *testing.T) {
 
 func TestCMPPMessages(t *testing.T) {
 	s := startCMPP(t, []string{`a, incoming: {dest_codes: ["1069*"]}, opt_out: {classes: [notice]}, receipt: {time_zone: UTC}`})
-	s.sim.SetIncomingURL("http://" + s.callbackAddr.String() + "/callback/" + callbackSecret + "/smsup")
+	s.sim.SetIncomingURL("http://" + s.CallbackAddr.String() + "/callback/" + callbackSecret + "/smsup")
 	for _, v := range []cmpp.Version{cmpp.V2, cmpp.V3} {
 		c, group := s.login(v, "a"), cmppNumbers(fmt.Sprint("139", byte(v)), 100)
 		one := cmppNumbers(fmt.Sprint("138", byte(v)), 3)
@@ -352,7 +353,7 @@ func TestCMPPRefusalsAndQuirks(t *testing.T) {
 	want(t, "Result above the burst", limited.submit(sms("x", cmppNumbers("139", 6)...)).Result, uint32(105))
 	s.shows("/v1/accounts/rate", "burst is 5")
 	s.sync()
-	want(t, "messages after refusals", uint64(s.store.LastNumber()), uint64(0))
+	want(t, "messages after refusals", uint64(s.Store.LastNumber()), uint64(0))
 	limited.accepts(sms("x", cmppNumbers("139", 3)...))
 	want(t, "Result above the rest of the rate", limited.submit(sms("x", cmppNumbers("138", 3)...)).Result, uint32(8))
 	limited.accepts(sms("x", cmppNumbers("137", 2)...))
@@ -414,10 +415,10 @@ func TestCMPPSurvivesKilledLeaderAndDrain(t *testing.T) {
 	}
 	second.setSecret("a", `{"secret":"`+cmppSecret+`"}`)
 	second.eventually("n1 is the leader", func() bool {
-		if second.node.cluster.LeaderID() != "n1" {
+		if second.Cluster.LeaderID() != "n1" {
 			second.ask(http.MethodPost, "/v1/cluster/transfer", `{"node":"n1"}`)
 		}
-		return second.node.cluster.LeaderID() == "n1"
+		return second.Cluster.LeaderID() == "n1"
 	})
 	// The messages wait during the kill, so that no call of the API is uncertain.
 	second.mustRequest(http.MethodPost, "/v1/brakes", `{"kind":"account","name":"a"}`, http.StatusOK, nil)

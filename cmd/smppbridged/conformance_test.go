@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"smppbridge/bridge/aliyun/aliyunsim"
+	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/smpp"
 	"smppbridge/smpp/smpptest"
 )
@@ -39,7 +40,7 @@ const moreAccounts = `
 func startConforming(t *testing.T) *system {
 	t.Helper()
 	endpoint := regexp.MustCompile(`endpoint: "([^"]+)"`)
-	return startSystem(t, func(o *options) {
+	return startSystem(t, func(o *node.Options) {
 		addr := endpoint.FindSubmatch(o.Policy)
 		if addr == nil {
 			t.Fatal("the system's policy has no endpoint")
@@ -74,13 +75,13 @@ func (s *system) playConformance(t *testing.T, file string) {
 		t.Fatal(err)
 	}
 	d.Vars = times(time.Now())
-	e := smpptest.Dial(t, s.smppAddr.String())
+	e := smpptest.Dial(t, s.SMPPAddr.String())
 	e.Timeout = waitTimeout
 	defer s.fault()
 	d.Run(t, e, s.conformanceActions(t))
 	e.Close()
 	if err := retryUntilOK(func() error {
-		if n := s.store.Figures().Outbox; n != 0 {
+		if n := s.Store.Figures().Outbox; n != 0 {
 			return fmt.Errorf("receipts in the outbox = %d, want 0", n)
 		}
 		return nil
@@ -195,7 +196,7 @@ func (s *system) lastSent(args []string, tell func(aliyunsim.Entry) (string, err
 // submitOnNewBind submits a message on a new connection. It closes the connection after the
 // simulator has sent the SMS.
 func (s *system) submitOnNewBind(t *testing.T, account, phone string) error {
-	e := smpptest.Dial(t, s.smppAddr.String())
+	e := smpptest.Dial(t, s.SMPPAddr.String())
 	defer e.Close()
 	e.MustBind(smpp.Transmitter, account, "secret")
 	e.Send(&smpp.SubmitSM{DestinationAddr: phone, ShortMessage: "beside", RegisteredDelivery: smpp.RegisteredDeliveryAlways})
@@ -207,7 +208,7 @@ func (s *system) submitOnNewBind(t *testing.T, account, phone string) error {
 
 // receiveOnNewBind reads and acknowledges one receipt on a new connection.
 func (s *system) receiveOnNewBind(t *testing.T, account, id string) error {
-	e := smpptest.Dial(t, s.smppAddr.String())
+	e := smpptest.Dial(t, s.SMPPAddr.String())
 	defer e.Close()
 	e.MustBind(smpp.Receiver, account, "secret")
 	h, p := e.Expect(smpp.DeliverSMID)
@@ -221,7 +222,7 @@ func (s *system) receiveOnNewBind(t *testing.T, account, id string) error {
 // askAs binds with the given account and sends the requests. Each response must have the given
 // status.
 func (s *system) askAs(t *testing.T, account, status string, requests ...smpp.PDU) error {
-	e := smpptest.Dial(t, s.smppAddr.String())
+	e := smpptest.Dial(t, s.SMPPAddr.String())
 	defer e.Close()
 	e.MustBind(smpp.Transmitter, account, "secret")
 	for _, p := range requests {
@@ -238,7 +239,7 @@ func (s *system) askAs(t *testing.T, account, status string, requests ...smpp.PD
 func (s *system) awaitBinds(account, want string) error {
 	return retryUntilOK(func() error {
 		n := 0
-		for _, b := range s.store.AllBinds() {
+		for _, b := range s.Store.AllBinds() {
 			if b.Account == account {
 				n++
 			}

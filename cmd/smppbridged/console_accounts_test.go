@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"smppbridge/bridge/aliyun/aliyunsim"
+	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/smpp"
 )
 
@@ -27,15 +28,15 @@ func (p browsedPage) submatch(pattern string) string {
 func TestConsoleAccountActions(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
-	c, esme := userAt(t, s.httpAddr.String()), s.bind("test", smpp.Transceiver)
+	c, esme := userAt(t, s.HTTPAddr.String()), s.bind("test", smpp.Transceiver)
 	c.browse(200, "/accounts/test").submit(303, "Pause test", "reason", "<u>spam").leadsTo("/accounts/test")
 	esme.mustSubmit(phone, "private")
 	p := c.browse(200, "/accounts/test")
 	p.shows("Account test is paused", "&lt;u&gt;spam", "Resume test", "Cancel 1 message<", "transceiver", "accepted and wait")
 	want(t, "first account", c.browse(200, "/accounts").submatch(`"row"><a href="/accounts/(\w+)`), "test")
 
-	counted := s.cluster.Now().UnixMilli()
-	s.eventually("the clock advances by a millisecond", func() bool { return s.cluster.Now().UnixMilli() > counted })
+	counted := s.Cluster.Now().UnixMilli()
+	s.eventually("the clock advances by a millisecond", func() bool { return s.Cluster.Now().UnixMilli() > counted })
 	later := esme.mustSubmit(phone, "private")
 	p.submit(400, "Cancel 1", "confirm", "2")
 	p.submit(400, "Cancel 1", "confirm", "1", "before", "0001-01-01T00:00:00Z")
@@ -70,14 +71,14 @@ func TestConsoleAccountActions(t *testing.T) {
 func TestConsoleAccountListWithoutJournal(t *testing.T) {
 	t.Parallel()
 	const odd = "<u>/a?b#%"
-	s := startSystem(t, func(o *options) {
+	s := startSystem(t, func(o *node.Options) {
 		o.Journal.Enabled = false
 		hash := hashOf(t, password)
 		for i := range 100 {
 			o.Policy = fmt.Appendf(o.Policy, "  - {system_id: %q, password_hash: %q}\n", fmt.Sprint(odd, i), hash)
 		}
 	})
-	c, path := userAt(t, s.httpAddr.String()), "/accounts/"+url.PathEscape(odd+"0")
+	c, path := userAt(t, s.HTTPAddr.String()), "/accounts/"+url.PathEscape(odd+"0")
 	p := c.browse(200, "/accounts")
 	p.shows("100 of 105", "cannot be counted", path, "!<u>")
 	want(t, "rows", strings.Count(p.html, `scope="row"`), 100)
@@ -93,10 +94,10 @@ func TestConsoleAccountListWithoutJournal(t *testing.T) {
 func TestConsoleTemplates(t *testing.T) {
 	t.Parallel()
 	const path = "/templates/SMS_100000003"
-	s := startSystem(t, func(o *options) {
+	s := startSystem(t, func(o *node.Options) {
 		o.Policy = bytes.Replace(o.Policy, []byte("system_id: test,"), []byte("system_id: test, keep_texts: true,"), 1)
 	})
-	c, esme := userAt(t, s.httpAddr.String()), s.bind("test", smpp.Transceiver)
+	c, esme := userAt(t, s.HTTPAddr.String()), s.bind("test", smpp.Transceiver)
 	s.fault(aliyunsim.Fault{Kind: aliyunsim.FaultBusiness, Code: "isv.MOBILE_NUMBER_ILLEGAL", Count: 1})
 	for _, text := range []string{"private", "private too"} { // An equal text would count as sent again.
 		esme.receipt(esme.mustSubmit(phone, text))

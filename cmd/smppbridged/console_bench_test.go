@@ -19,6 +19,7 @@ import (
 	"testing"
 	"time"
 
+	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/configs"
 	"smppbridge/store"
 	"smppbridge/store/journal"
@@ -38,11 +39,11 @@ const consoleBenchTemplates = 200
 func BenchmarkConsole(b *testing.B) {
 	records := benchRecords{days: 7, messages: *consoleMessages, accounts: *consoleAccounts}
 	n := startConsoleBenchNode(b, records.accounts, generateJournal(b, cmp.Or(*consoleDir, b.TempDir()), records))
-	counts, err := n.journal.Count(b.Context(), journal.CountQuery{Filter: journal.Filter{Since: time.Now().AddDate(0, 0, -30)}})
+	counts, err := n.Journal.Count(b.Context(), journal.CountQuery{Filter: journal.Filter{Since: time.Now().AddDate(0, 0, -30)}})
 	if err != nil || counts.Total.Accepted < int64(*consoleMessages) {
 		b.Fatalf("messages in the journal = %d, error = %v; want at least %d", counts.Total.Accepted, err, *consoleMessages)
 	}
-	handler := n.admin.server.Handler
+	handler := n.AdminHandler()
 	for _, page := range [][2]string{
 		{"overview", "/"}, {"messages", "/messages"}, {"failed", "/messages?state=failed&err=111"},
 		{"phone", "/messages?same_phone=0000001000"}, {"message", "/messages/0000001000"},
@@ -126,7 +127,7 @@ func benchMust(b *testing.B, err error) {
 
 // startConsoleBenchNode starts a node with so many accounts and a generated journal (the
 // searchable message history).
-func startConsoleBenchNode(b *testing.B, accounts int, dayFiles []string) *node {
+func startConsoleBenchNode(b *testing.B, accounts int, dayFiles []string) *node.Node {
 	const anyPort = "127.0.0.1:0"
 	log := slog.New(slog.DiscardHandler)
 	sim, err := startSimulator(b.Context(), anyPort, false, log)
@@ -137,15 +138,15 @@ func startConsoleBenchNode(b *testing.B, accounts int, dayFiles []string) *node 
 	hash := regexp.MustCompile(`\$argon2id[^"]+`).Find(opts.Policy)
 	opts.Log, opts.Policy = log, consoleBenchPolicy(sim.addr, hash, accounts)
 	opts.Journal.Retention = configs.Duration(366 * 24 * time.Hour)
-	dir := filepath.Join(opts.DataDir, journalName)
+	dir := filepath.Join(opts.DataDir, node.JournalName)
 	benchMust(b, os.Mkdir(dir, 0o700))
 	for _, path := range dayFiles {
 		day, err := os.ReadFile(path)
 		benchMust(b, errors.Join(err, os.WriteFile(filepath.Join(dir, filepath.Base(path)), day, 0o600)))
 	}
-	n, err := start(context.WithoutCancel(b.Context()), opts)
+	n, err := node.Start(context.WithoutCancel(b.Context()), opts)
 	benchMust(b, err)
-	b.Cleanup(func() { benchMust(b, n.wait(b.Context())) })
+	b.Cleanup(func() { benchMust(b, n.Wait(b.Context())) })
 	return n
 }
 

@@ -7,22 +7,23 @@ import (
 	"testing"
 
 	"smppbridge/cmd/internal/buildinfo"
+	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/smpp"
 )
 
 func TestConsoleShowsClientsNodesAndMoney(t *testing.T) {
 	t.Parallel()
-	s := startSystem(t, func(o *options) {
+	s := startSystem(t, func(o *node.Options) {
 		o.Policy = bytes.ReplaceAll(o.Policy, []byte("{validity:"), []byte("{cost: 0.045, validity:"))
 		o.Policy = append(o.Policy, "currency: ¥\n"...)
 	})
-	c, client := userAt(t, s.httpAddr.String()), s.bind("test", smpp.Transceiver)
+	c, client := userAt(t, s.HTTPAddr.String()), s.bind("test", smpp.Transceiver)
 	s.bind("test", smpp.Transmitter)
 	client.receipt(client.mustSubmit(phone, "private"))
 	s.importAll()
 	const searchField = `type="search" name="name"`
 	c.browse(200, "/accounts").shows("SMPP 3.4 × 2", ">127.0.0.1<", "no session", "A node started at", "!"+searchField)
-	_, port, _ := net.SplitHostPort(s.smppAddr.String())
+	_, port, _ := net.SplitHostPort(s.SMPPAddr.String())
 	c.browse(200, "/accounts/otp").shows(">"+port+"<", "【阿里云测试】", "SMS_100000001", "!SMS_100000003", "since a node started at")
 	c.browse(200, "/nodes").shows(`class="id">`+buildinfo.Version(), " GB<", "!"+searchField)
 	c.browse(200, "/routes").shows("!" + searchField)
@@ -36,10 +37,10 @@ func TestConsoleShowsClientsNodesAndMoney(t *testing.T) {
 
 func TestLongListHasASearchField(t *testing.T) {
 	t.Parallel()
-	s := startSystem(t, func(o *options) {
+	s := startSystem(t, func(o *node.Options) {
 		for i := range 16 {
 			o.Policy = fmt.Appendf(o.Policy, "  - {system_id: more%d, password_hash: %q}\n", i, hashOf(t, password))
 		}
 	})
-	userAt(t, s.httpAddr.String()).browse(200, "/accounts").shows(`type="search" name="name"`)
+	userAt(t, s.HTTPAddr.String()).browse(200, "/accounts").shows(`type="search" name="name"`)
 }

@@ -8,6 +8,7 @@ import (
 
 	"smppbridge/bridge/accountkey"
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/smpp"
 	"smppbridge/smpp/smpptest"
 )
@@ -15,7 +16,7 @@ import (
 func TestConsoleRoles(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
-	guest := userAt(t, s.httpAddr.String())
+	guest := userAt(t, s.HTTPAddr.String())
 	guest.expect(200, `POST /v1/optouts {"account":"otp","add":["`+phone+`"]}`)
 	viewer, operator := s.addStaff()
 	for path := range strings.FieldsSeq(`/ /statistics /statistics/export.csv /messages /messages/export.csv /accounts /accounts/test
@@ -49,17 +50,17 @@ func TestConsoleRoles(t *testing.T) {
 
 func TestConsoleFormsDoNoHarm(t *testing.T) {
 	t.Parallel()
-	s := startSystem(t, func(o *options) {
+	s := startSystem(t, func(o *node.Options) {
 		o.Policy = bytes.ReplaceAll(o.Policy, []byte("{validity:"), []byte("{cost: 0.04, validity:"))
 	})
-	c := userAt(t, s.httpAddr.String())
+	c := userAt(t, s.HTTPAddr.String())
 
 	form := c.browse(200, "/accounts/new/form").submit(400, "Add the account",
 		"account", " crm ", "set.rate", "x", "set.bind.from", "127.0.0.1", "set.templates", "SMS_100000003")
 	want(t, "faulty field", form.submatch(`name="([^"]*)"[^>]* aria-invalid`), "set.rate")
 	done := form.submit(200, "Add the account", "set.rate", "50")
-	done.shows(s.smppAddr.String(), "Shown only now", "Policy version 2 is in force", "Undo version 2", "!$argon2", "!Node n1:")
-	smpptest.Dial(t, s.smppAddr.String()).MustBind(smpp.Transmitter, "crm", done.submatch(`class="secret">(.*?)<`))
+	done.shows(s.SMPPAddr.String(), "Shown only now", "Policy version 2 is in force", "Undo version 2", "!$argon2", "!Node n1:")
+	smpptest.Dial(t, s.SMPPAddr.String()).MustBind(smpp.Transmitter, "crm", done.submatch(`class="secret">(.*?)<`))
 	settings := func() string {
 		return decoded[adminapi.AccountSettings](s, "/v1/accounts/crm/settings").Settings.String()
 	}
@@ -104,15 +105,15 @@ func TestConsoleFormsDoNoHarm(t *testing.T) {
 	c.browse(200, "/accounts/901235/settings").shows(`value="3" selected>固定为 3.0`)
 	c.browse(200, "/accounts/crm/settings").shows("!cmpp_version")
 	c.browse(200, "/accounts/new/form", "account", "app", "protocol", "http", "secret", "x", "mainland", "no", "set.cmpp_version", "2").shows("types: [http]", "!national")
-	want(t, "typed secret", string(accountkey.CMPPSecrets(s.store, "901235", s.cluster.Now())[0]), "own-secret")
-	secrets := accountkey.CMPPSecrets(s.store, "901234", s.cluster.Now())
+	want(t, "typed secret", string(accountkey.CMPPSecrets(s.Store, "901235", s.Cluster.Now())[0]), "own-secret")
+	secrets := accountkey.CMPPSecrets(s.Store, "901234", s.Cluster.Now())
 	want(t, "secrets", string(secrets[0])+" "+string(secrets[1]), "next-secret "+shown)
 }
 
 func TestConsoleSendsATestOnce(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
-	c := userAt(t, s.httpAddr.String())
+	c := userAt(t, s.HTTPAddr.String())
 	c.browse(200, "/test").shows(`<option value="slow">`)
 	c.expect(200, `POST /v1/accounts/slow/settings {"settings":{"dry_run":"true","templates":""}}`)
 	c.browse(200, "/accounts/slow").shows(">dry run<")

@@ -12,6 +12,7 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/configs"
 	"smppbridge/smpp"
 )
@@ -82,7 +83,7 @@ func (p browsedPage) submit(status int, button string, typed ...string) browsedP
 
 // addStaff turns logins on, and returns users with the roles view and operate.
 func (s *system) addStaff() (viewer, operator userClient) {
-	guest, root := userAt(s.t, s.httpAddr.String()), rootOf(s)
+	guest, root := userAt(s.t, s.HTTPAddr.String()), rootOf(s)
 	root.add("a", "admin", true)
 	return guest.as(root.add("v", "view", true)), guest.as(root.add("o", "operate", true))
 }
@@ -112,8 +113,8 @@ func (p browsedPage) leadsTo(location string) string {
 func TestConsoleFrame(t *testing.T) {
 	t.Parallel()
 	s, help := startSystem(t), new(strings.Builder)
-	c := userAt(t, s.httpAddr.String())
-	printDevHelp(t.Context(), help, s.node, "", "")
+	c := userAt(t, s.HTTPAddr.String())
+	printDevHelp(t.Context(), help, s.Node, "", "")
 	want(t, "this output contains the console's address: "+help.String(), strings.Contains(help.String(), "console   "+c.url+"/"), true)
 	want(t, "body for an unknown route", c.expect(404, "GET /v1/other", "POST /v1/other").body, "404 page not found\n")
 	browser := c.with("Accept", "text/html")
@@ -148,8 +149,8 @@ func TestConsoleFrame(t *testing.T) {
 
 func TestConsoleLogin(t *testing.T) {
 	t.Parallel()
-	s := startSystem(t, func(o *options) { o.HTTP.Proxy = &configs.HTTPProxy{From: []string{"127.0.0.1"}} })
-	guest, password := userAt(t, s.httpAddr.String()), rootOf(s).add("duty", "admin", false)
+	s := startSystem(t, func(o *node.Options) { o.HTTP.Proxy = &configs.HTTPProxy{From: []string{"127.0.0.1"}} })
+	guest, password := userAt(t, s.HTTPAddr.String()), rootOf(s).add("duty", "admin", false)
 	guest.browse(303, "/policy?version=1").leadsTo("/login?next=%2Fpolicy%3Fversion%3D1")
 	guest.browse(200, "/login").shows(`type="password"`, "!/login/oidc", "!<nav")
 	plain := guest.with("X-Forwarded-For", "192.0.2.7").with("X-Forwarded-Proto", "http")
@@ -174,7 +175,7 @@ func TestConsoleOpenIDConnect(t *testing.T) {
 	var up atomic.Bool
 	up.Store(true)
 	cfg := startIssuer(t, &up)
-	guest := userAt(t, startSystem(t, func(o *options) { o.HTTP.OIDC = cfg }).httpAddr.String())
+	guest := userAt(t, startSystem(t, func(o *node.Options) { o.HTTP.OIDC = cfg }).HTTPAddr.String())
 	guest.add("duty", "admin", true)
 	guest.browse(200, "/login?next=/audit").shows("/login/oidc?next=%2faudit")
 	for next, target := range map[string]string{"/audit?since=1.5h&below=9": "/audit?since=1.5h&below=9", "//example.com": "/"} {
@@ -201,21 +202,21 @@ func TestConsolePolicy(t *testing.T) {
 	review := editor.submit(200, "Show the difference", "document", strings.ReplaceAll(doc, "\n", "\r\n"))
 	review.shows(`class="add"`, "!<i>")
 	review = review.submit(200, "Continue editing", "reason", "<i>more").submit(200, "Show the difference")
-	want(t, "policy version after a review without apply", s.store.Policy().Version, uint64(1))
+	want(t, "policy version after a review without apply", s.Store.Policy().Version, uint64(1))
 	review.submit(303, "Apply")
-	want(t, "stored document", string(s.store.Policy().Doc), doc)
+	want(t, "stored document", string(s.Store.Policy().Doc), doc)
 	operator.browse(200, "/policy").shows("version 2 is in force", "binds: 6", "&lt;i&gt;more", "!<i>", "!$argon2", "!data-refresh")
 	operator.browse(409, edit, "step", "apply", "base", "1", "document", doc+"# mine\n").shows("o has applied version 2", "# mine")
 
 	viewer.browse(200, "/policy").shows("disabled", "Changes need the role", "!binds: 6")
 	stale := operator.browse(200, "/policy")
 	stale.submit(303, "Undo version 2").leadsTo("/policy")
-	want(t, "document after the undo", string(s.store.Policy().Doc), string(s.opts.Policy))
+	want(t, "document after the undo", string(s.Store.Policy().Doc), string(s.opts.Policy))
 
 	restore := operator.browse(200, "/policy?version=2")
 	want(t, "added by version 3", operator.browse(200, "/policy").submatch(`class="add".*?(binds: \d)`), "binds: 5")
 	restore.submit(200, "Restore version 2").submit(303, "Restore version 2")
-	want(t, "restored document", string(s.store.Policy().Doc), doc)
+	want(t, "restored document", string(s.Store.Policy().Doc), doc)
 	stale.submit(409, "Undo version 2").shows("o has applied version 4", `href="/policy">Back`, "!<textarea")
 	trial := operator.browse(200, edit).submit(200, "Show the difference", "document", string(s.opts.Policy))
 	trial.submit(400, "Apply", "first", "test", "for", "soon").submit(400, "Apply").submit(303, "Apply", "for", "1h")
@@ -236,10 +237,10 @@ func TestConsolePolicyProtectsWaitingMessages(t *testing.T) {
 		client.mustSubmit(phone, "您的验证码是1234，5分钟内有效，请勿泄露。")
 	}
 	doc := strings.ReplaceAll(string(s.opts.Policy), "system_id: otp", "system_id: other")
-	review := userAt(t, s.httpAddr.String()).browse(409, "/policy/edit", "step", "apply", "base", "1", "document", doc)
+	review := userAt(t, s.HTTPAddr.String()).browse(409, "/policy/edit", "step", "apply", "base", "1", "document", doc)
 	review.shows("ends 2 waiting messages", "Type 2 to confirm")
 	review.submit(409, "Apply", "confirm", "3")
 	review.submit(409, "Apply", "count", "1", "confirm", "1") // The user confirmed one message, but two are waiting.
 	review.submit(303, "Apply", "confirm", "2")
-	want(t, "policy version", s.store.Policy().Version, uint64(2))
+	want(t, "policy version", s.Store.Policy().Version, uint64(2))
 }

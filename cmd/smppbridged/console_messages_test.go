@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"smppbridge/bridge/aliyun/aliyunsim"
+	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/smpp"
 	"smppbridge/store"
 )
@@ -14,12 +15,12 @@ import (
 func TestConsoleFindsMessages(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
-	c, user := s.bind("test", smpp.Transmitter), userAt(t, s.httpAddr.String())
+	c, user := s.bind("test", smpp.Transmitter), userAt(t, s.HTTPAddr.String())
 	id, other := c.mustSubmit(phone, "hello"), c.mustSubmit("13900005678", "hello") // Both phone numbers are masked as 139****5678.
 	otp := s.bind("otp", smpp.Transmitter)
 	otp.submit(phone, "hello")
 	otp.submit("13700000001", "hello")
-	s.eventually("both receipts are in the outbox", func() bool { return s.store.Figures().Outbox == 2 })
+	s.eventually("both receipts are in the outbox", func() bool { return s.Store.Figures().Outbox == 2 })
 	s.importAll()
 
 	number, _ := store.ParseNumber(id)
@@ -66,7 +67,7 @@ func TestConsoleFindsMessages(t *testing.T) {
 func TestConsoleExplainsRefusals(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
-	c, user := s.bind("otp", smpp.Transmitter), userAt(t, s.httpAddr.String())
+	c, user := s.bind("otp", smpp.Transmitter), userAt(t, s.HTTPAddr.String())
 	const text = "您的验证码是471100，5分钟内有效，请勿泄露。"
 	for to, want := range map[string][]string{
 		"1380013001":    {"has 10 digits", "missing or extra digits", "!country", "your correct number"},
@@ -92,14 +93,14 @@ func TestConsoleExplainsRefusals(t *testing.T) {
 
 func TestConsoleSendsAgain(t *testing.T) {
 	t.Parallel()
-	s := startSystem(t, func(o *options) {
+	s := startSystem(t, func(o *node.Options) {
 		o.Policy = bytes.Replace(o.Policy, []byte("system_id: test,"), []byte("system_id: test, keep_texts: true,"), 1)
 	})
 	s.fault(aliyunsim.Fault{Kind: aliyunsim.FaultBusiness, Code: "isv.MOBILE_NUMBER_ILLEGAL", Count: 1})
-	c, user := s.bind("test", smpp.Transceiver), userAt(t, s.httpAddr.String())
+	c, user := s.bind("test", smpp.Transceiver), userAt(t, s.HTTPAddr.String())
 	id := c.mustSubmit(phone, "hello")
 	c.receipt(id)
-	s.eventually("the outbox is empty", func() bool { return s.store.Figures().Outbox == 0 })
+	s.eventually("the outbox is empty", func() bool { return s.Store.Figures().Outbox == 0 })
 	s.importAll()
 	user.browse(200, "/messages/"+id).submit(200, "Send 1 receipt").shows("1 receipt is queued")
 	c.receipts = nil
@@ -119,7 +120,7 @@ func TestConsoleNamesAPastPause(t *testing.T) {
 	t.Parallel()
 	clock := new(settableClock)
 	s := startSystem(t, clock.option)
-	c, user := s.bind("test", smpp.Transceiver), userAt(t, s.httpAddr.String())
+	c, user := s.bind("test", smpp.Transceiver), userAt(t, s.HTTPAddr.String())
 	user.browse(303, "/pause", "kind", "account", "name", "test")
 	id := c.mustSubmit(phone, "hello")
 	user.browse(200, "/messages/"+id).shows("has paused the account", "It expires at", `data-refresh="5"`, "!/redeliver")
@@ -127,7 +128,7 @@ func TestConsoleNamesAPastPause(t *testing.T) {
 	clock.set(time.Second) // The console does not explain a shorter delay.
 	user.browse(303, "/resume", "kind", "account", "name", "test")
 	c.receipt(id)
-	s.eventually("the outbox is empty", func() bool { return s.store.Figures().Outbox == 0 })
+	s.eventually("the outbox is empty", func() bool { return s.Store.Figures().Outbox == 0 })
 	s.importAll()
 	user.browse(200, "/messages/"+id).shows("had paused the account", "!has not collected")
 }
@@ -135,7 +136,7 @@ func TestConsoleNamesAPastPause(t *testing.T) {
 func TestConsoleOrdersRefusalsAndMessages(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
-	otp, user := s.bind("otp", smpp.Transmitter), userAt(t, s.httpAddr.String())
+	otp, user := s.bind("otp", smpp.Transmitter), userAt(t, s.HTTPAddr.String())
 	otp.submit(phone, "hello")
 	refusedAt := time.Now()
 	s.eventually("a later millisecond", func() bool { return time.Since(refusedAt) > 2*time.Millisecond })
@@ -154,7 +155,7 @@ func TestUnknownIDNamesTheFirstKeptDay(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
 	const id, notKept = "00000000ff", "keeps no messages from before 20"
-	user := userAt(t, s.httpAddr.String())
+	user := userAt(t, s.HTTPAddr.String())
 	user.browse(404, "/messages/"+id).shows(notKept, "!records are complete")
 	user.browse(200, "/messages?id="+id).shows(notKept, "!records are complete")
 	user.browse(200, "/messages", "q", id).shows(notKept)

@@ -17,7 +17,7 @@ import (
 func TestNavigationLeadsToMovingASystem(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
-	c := userAt(t, s.httpAddr.String())
+	c := userAt(t, s.HTTPAddr.String())
 	const entry = `href="/move"`
 	c.browse(200, "/move").shows(textsPath, "!type=\"search\" name=\"name\"")
 	c.browse(200, textsPath).shows(entry + ` aria-current="page"`)
@@ -53,7 +53,7 @@ func (s *system) awaitSwitch(c userClient) {
 func TestSwitchingNeedsTextsThatTheTemplatesWereNotMadeFor(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
-	c := userAt(t, s.httpAddr.String())
+	c := userAt(t, s.HTTPAddr.String())
 	c.upload(303, "血库通知：配血完成。")
 	c.browse(200, textsPath).shows("no text would be sent", "!none left", "!<small>uploaded again")
 	c.upload(303, codeText+"\n"+shippedText(0))
@@ -73,7 +73,7 @@ func TestSwitchingNeedsTextsThatTheTemplatesWereNotMadeFor(t *testing.T) {
 func TestOnlyNotesAboutLostTextsAreDoubts(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
-	c := userAt(t, s.httpAddr.String())
+	c := userAt(t, s.HTTPAddr.String())
 	const header = "手机,内容,总条数,分段序号\n"
 	clean := "三月\n" + header + strings.Repeat(phone+","+codeText+",1,1\n", 50) + header +
 		phone + ",您的验证码是471153，,2,1\n" + phone + ",5分钟内有效，请勿泄露。,2,2\n,,,\n"
@@ -90,7 +90,7 @@ func TestOnlyNotesAboutLostTextsAreDoubts(t *testing.T) {
 func TestRefusedTextsCastDoubtOnTheUpload(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
-	c := userAt(t, s.httpAddr.String())
+	c := userAt(t, s.HTTPAddr.String())
 	s.bind("otp", smpp.Transmitter).submit(phone, "血库通知：配血完成。")
 	c.upload(303, codeText)
 	c.browse(303, textsPath+"/check", "", "")
@@ -104,7 +104,7 @@ func TestRefusedTextsCastDoubtOnTheUpload(t *testing.T) {
 func TestFallbackTextsCountAsSentButAreNotGreen(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
-	c := userAt(t, s.httpAddr.String())
+	c := userAt(t, s.HTTPAddr.String())
 	c.expect(200, `POST /v1/accounts/otp/settings {"settings":{"templates":"SMS_100000003"}}`)
 	c.upload(303, "血库通知：配血完成。")
 	c.browse(200, textsPath).shows("only by the fallback template", "By their own template", "!Would be sent", `<rect class="warn"`)
@@ -117,7 +117,7 @@ func TestFallbackTextsCountAsSentButAreNotGreen(t *testing.T) {
 func TestDownloadsOfMovingASystem(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
-	c := userAt(t, s.httpAddr.String())
+	c := userAt(t, s.HTTPAddr.String())
 	c.browse(404, textsPath+"/drafts.yaml")
 	var file strings.Builder
 	for i := range 30 {

@@ -11,14 +11,14 @@ import (
 func TestConsoleOverview(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
-	guest := userAt(t, s.httpAddr.String())
+	guest := userAt(t, s.HTTPAddr.String())
 	guest.browse(200, "/").shows(`<a href="/test">Send a test</a><p>`, "Connect a client</a>", "Add the first user</a>", "!All is well", "!only when the node asks")
 	c := s.bind("test", smpp.Transceiver)
 	c.receipt(c.mustSubmit(phone, "hello"))
 	s.hangUp()
 	s.importAll()
 	// The leader writes this record when a query finds a result, which takes at least 10 s.
-	_, err := s.cluster.Propose(t.Context(), &store.Put{Items: []store.PutItem{{Space: "reports", Key: "sim", Value: []byte("asked")}}})
+	_, err := s.Cluster.Propose(t.Context(), &store.Put{Items: []store.PutItem{{Space: "reports", Key: "sim", Value: []byte("asked")}}})
 	want(t, "error of Propose", err, nil)
 	viewer, _ := s.addStaff()
 	viewer.browse(200, "/").shows("!Connect a client", "!to set up", `!href="/test"`, "reports of route sim come only when the node asks", "SmsReport",
@@ -29,7 +29,7 @@ func TestConsoleOverview(t *testing.T) {
 func TestConsoleListsTheFirstStepsUntil100Messages(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
-	c, guest := s.bind("test", smpp.Transmitter), userAt(t, s.httpAddr.String())
+	c, guest := s.bind("test", smpp.Transmitter), userAt(t, s.HTTPAddr.String())
 	guest.expect(200, "POST /v1/pause")
 	for range 99 {
 		c.mustSubmit(phone, "hello")

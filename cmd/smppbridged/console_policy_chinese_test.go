@@ -8,7 +8,7 @@ import (
 func TestPolicyPagesInChinese(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
-	english, policy := userAt(t, s.httpAddr.String()), string(s.opts.Policy)
+	english, policy := userAt(t, s.HTTPAddr.String()), string(s.opts.Policy)
 	chinese := english.with("Accept-Language", "zh")
 	check := func(c userClient, status int, old, next string, more ...string) browsedPage {
 		t.Helper()

@@ -14,7 +14,7 @@ func TestOverviewCountsTheRefusalsOfAllNodes(t *testing.T) {
 		f.nodes[i].bind(account, smpp.Transmitter).submit("139", "您的验证码是1234，5分钟内有效，请勿泄露。")
 	}
 	s := f.nodes[0]
-	viewer := userAt(t, s.httpAddr.String())
+	viewer := userAt(t, s.HTTPAddr.String())
 	await := func(figure string) (page browsedPage) {
 		t.Helper()
 		s.eventually(figure+" refusals on the overview", func() bool {

@@ -17,7 +17,7 @@ func TestConsoleShowsRefusedRegistration(t *testing.T) {
 	// signature (sender name).
 	s.restart()
 	awaitProblem(s, "SignatureUnregistered", "")
-	c := userAt(t, s.httpAddr.String())
+	c := userAt(t, s.HTTPAddr.String())
 	c.browse(200, "/templates").shows("is not registered at a carrier", "China Telecom", ">registered<", ">rejected<", "资质不符", "!<u>")
 	c.with("Accept-Language", "zh").browse(200, "/templates").shows("未完成运营商实名报备", "中国电信", "报备失败")
 }

@@ -5,13 +5,14 @@ import (
 	"fmt"
 	"testing"
 
+	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/smpp"
 	"smppbridge/store/journal/refused"
 )
 
 func TestConsoleTellsTheStoryOfAPhone(t *testing.T) {
 	t.Parallel()
-	s := startSystem(t, func(o *options) {
+	s := startSystem(t, func(o *node.Options) {
 		o.Journal.Texts = true
 		o.Policy = bytes.Replace(o.Policy, []byte("system_id: test,"), []byte("system_id: test, opt_out: {classes: [notice]},"), 1)
 	})
@@ -24,7 +25,7 @@ func TestConsoleTellsTheStoryOfAPhone(t *testing.T) {
 		s.pushIncoming(fmt.Sprintf(reply, phone, text, 1+min(i, 1)))
 	}
 	s.eventually("the opt-out is noted", func() bool {
-		found, _ := s.refused.Find(t.Context(), refused.Query{Reason: refused.ReasonReply})
+		found, _ := s.Refused.Find(t.Context(), refused.Query{Reason: refused.ReasonReply})
 		return len(found.Refused) >= 2
 	})
 	s.importAll()

@@ -13,7 +13,7 @@ import (
 func TestConsoleAddsATemplateForRefusedTexts(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
-	c := userAt(t, s.httpAddr.String())
+	c := userAt(t, s.HTTPAddr.String())
 	const page, shipped = "/accounts/otp/texts", "尊敬的%s，您的订单A%d已发货，请注意查收。"
 	c.browse(404, "/accounts/nobody/texts")
 	c.browse(200, "/accounts/otp").shows(page)
@@ -58,7 +58,7 @@ func TestConsoleAddsATemplateForRefusedTexts(t *testing.T) {
 func TestConsoleAddsTheClientsWordingAndASignature(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
-	c := userAt(t, s.httpAddr.String())
+	c := userAt(t, s.HTTPAddr.String())
 	c.expect(200, `POST /v1/accounts/otp/settings {"settings":{"sign_name":"阿里云测试","signatures":"阿里云测试"}}`)
 	c.browse(200, "/accounts/otp/texts/add", "template", "SMS_100000002", "signature", "速通银行",
 		"client_text", "${name}您好：\r\n订单${order}已寄出").shows("version 3 is in force", `您好：\n订单`, "approved_text")
@@ -72,7 +72,7 @@ func TestConsoleAddsTheClientsWordingAndASignature(t *testing.T) {
 func TestConsoleAddsAllHarmlessTemplates(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
-	c := userAt(t, s.httpAddr.String())
+	c := userAt(t, s.HTTPAddr.String())
 	const page = "/accounts/otp/texts"
 	c.browse(200, page).submit(200, "Collect texts")
 	esme := s.bind("otp", smpp.Transmitter)
@@ -129,7 +129,7 @@ func TestConsoleShowsDraftsThatAreFitToFile(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := startSystem(t)
-			c := userAt(t, s.httpAddr.String())
+			c := userAt(t, s.HTTPAddr.String())
 			c.browse(200, "/accounts/otp/texts").submit(200, "Collect texts")
 			esme := s.bind("otp", smpp.Transmitter)
 			for i := range 20 {
@@ -143,7 +143,7 @@ func TestConsoleShowsDraftsThatAreFitToFile(t *testing.T) {
 func TestConsoleSetsTheKeysForTexts(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
-	form := userAt(t, s.httpAddr.String()).browse(200, "/accounts/otp/settings")
+	form := userAt(t, s.HTTPAddr.String()).browse(200, "/accounts/otp/settings")
 	form.submit(200, "Save", "set.learn", "168h", "set.keep_texts", "true", "set.dedupe", "60s")
 	got := decoded[adminapi.AccountSettings](s, "/v1/accounts/otp/settings").Settings
 	want(t, "learn, keep_texts and dedupe", got["learn"]+" "+got["keep_texts"]+" "+got["dedupe"], "168h true 60s")

@@ -13,6 +13,7 @@ import (
 
 	"smppbridge/bridge/aliyun/aliyunsim"
 	"smppbridge/cmd/internal/nodefiles"
+	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/configs"
 	"smppbridge/smpp"
 )
@@ -75,7 +76,7 @@ func TestStartsWithoutSTS(t *testing.T) {
 	sts := new(fakeSTS)
 	srv := httptest.NewServer(sts)
 	t.Cleanup(srv.Close)
-	s := newSystem(t, sim, serveSimulator(t, sim), func(o *options) {
+	s := newSystem(t, sim, serveSimulator(t, sim), func(o *node.Options) {
 		o.Credentials, err = nodefiles.Credentials(loadCredentials(t, strings.ReplaceAll(assumedRole, "STS", srv.URL)), o.Log)
 		if err != nil {
 			t.Fatal(err)

@@ -9,6 +9,7 @@ import (
 
 	"smppbridge/bridge/deadnumbers"
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/smpp"
 	"smppbridge/store"
 )
@@ -22,7 +23,7 @@ func (s *system) failThirdTime(c *client, to string) {
 	for _, days := range []int{-3, -2} {
 		record.Value = binary.BigEndian.AppendUint64(record.Value, uint64(time.Now().AddDate(0, 0, days).UnixMilli()))
 	}
-	if _, err := s.cluster.Propose(s.t.Context(), &store.Put{Items: []store.PutItem{record}}); err != nil {
+	if _, err := s.Cluster.Propose(s.t.Context(), &store.Put{Items: []store.PutItem{record}}); err != nil {
 		s.t.Fatal(err)
 	}
 	id := c.mustSubmit(to, "hello")
@@ -37,7 +38,7 @@ func (s *system) failThirdTime(c *client, to string) {
 func TestDeadNumbersInACluster(t *testing.T) {
 	t.Parallel()
 	const other = "13900000001"
-	f := startThree(t, func(o *options) {
+	f := startThree(t, func(o *node.Options) {
 		o.Policy = bytes.Replace(o.Policy, []byte("system_id: test,"), []byte("system_id: test, dead_numbers: refuse,"), 1)
 	})
 	_, s := f.leader()

@@ -19,6 +19,7 @@ import (
 	"smppbridge/bridge/aliyun"
 	"smppbridge/bridge/aliyun/aliyunsim"
 	"smppbridge/cmd/internal/policytext"
+	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/configs"
 )
 
@@ -122,31 +123,31 @@ func dev(ctx context.Context, f devFlags, out, stderr io.Writer) error {
 			return fmt.Errorf("make certificate: %w", err)
 		}
 	}
-	n, err := start(ctx, opts)
+	n, err := node.Start(ctx, opts)
 	if err != nil {
 		return unlessStopped(ctx, err)
 	}
 	if err := now.save(f.data); err != nil {
 		log.Warn("simulator address and webhook not saved", "err", err)
 	}
-	if n.hasChangedDevPolicy() {
+	if n.HasChangedDevPolicy() {
 		fmt.Fprintln(stderr, "The changed policy of the last run stays in force, so the accounts below may differ: see smppctl policy show.")
 	}
-	sim.SetReportURL(fmt.Sprintf("http://%s/callback/%s/smsreport", n.callbackAddr, opts.CallbackSecret))
-	sim.SetIncomingURL(fmt.Sprintf("http://%s/callback/%s/smsup", n.callbackAddr, opts.CallbackSecret))
+	sim.SetReportURL(fmt.Sprintf("http://%s/callback/%s/smsreport", n.CallbackAddr, opts.CallbackSecret))
+	sim.SetIncomingURL(fmt.Sprintf("http://%s/callback/%s/smsup", n.CallbackAddr, opts.CallbackSecret))
 	printDevHelp(ctx, out, n, sim.addr, fingerprint)
-	return n.wait(ctx)
+	return n.Wait(ctx)
 }
 
 // devOptions returns the node configuration for the dev command.
-func devOptions(f devFlags, sim string) (options, error) {
+func devOptions(f devFlags, sim string) (node.Options, error) {
 	hash, err := policytext.HashPassword("secret")
 	if err != nil {
-		return options{}, err
+		return node.Options{}, err
 	}
 	key, err := aliyun.Static("sim-key", "sim-secret", "")
 	if err != nil {
-		return options{}, err
+		return node.Options{}, err
 	}
 	cfg := configs.DefaultNode()
 	cfg.NodeID = "dev"
@@ -163,7 +164,7 @@ func devOptions(f devFlags, sim string) (options, error) {
 	cfg.SMPP.MaxUnboundPerAddress = cfg.SMPP.MaxUnbound
 	cfg.Policy = configs.NodePolicy{Follow: true} // The policy is built in, so there is no policy file.
 	cfg.DrainTime = configs.Duration(5 * time.Second)
-	return options{
+	return node.Options{
 		Node:           cfg,
 		CallbackSecret: rand.Text(),
 		Credentials:    map[string]aliyun.Credentials{configs.DefaultCredential: key},
@@ -221,11 +222,11 @@ func startSimulator(ctx context.Context, listen string, approve bool, log *slog.
 	return &simulator{Server: srv, addr: localAddr(l.Addr()), stop: func() { cancel(); <-done }}, nil
 }
 
-func printDevHelp(ctx context.Context, out io.Writer, n *node, sim, fingerprint string) {
-	host, port, _ := net.SplitHostPort(localAddr(n.smppAddr))
+func printDevHelp(ctx context.Context, out io.Writer, n *node.Node, sim, fingerprint string) {
+	host, port, _ := net.SplitHostPort(localAddr(n.SMPPAddr))
 	secure := ""
-	if n.smppTLSAddr != nil {
-		secure = fmt.Sprintf("SMPP/TLS  %s   (certificate with SHA-256 %s)\n", localAddr(n.smppTLSAddr), fingerprint)
+	if n.SMPPTLSAddr != nil {
+		secure = fmt.Sprintf("SMPP/TLS  %s   (certificate with SHA-256 %s)\n", localAddr(n.SMPPTLSAddr), fingerprint)
 	}
 	fmt.Fprintf(out, `SMPP      %[1]s   (accounts test, otp, slow, bank, legacy, vendor, strict, dedupe; password secret)
 %[7]sHTTP      http://%[2]s   (/metrics /readyz /v1/status /v1/messages/{message_id})
@@ -235,7 +236,7 @@ faults    http://%[3]s/sim/faults   (PUT a list such as [{"kind":"report_fail"}]
 send      SMPP_PASSWORD=secret smppctl send --addr %[4]s --account test --phone 13800138000 --text 'hello'
           or bind any ESME to host %[5]s, port %[6]s; Ctrl-C stops the node
 %[8]sready
-`, localAddr(n.smppAddr), localAddr(n.httpAddr), sim, localAddr(n.smppAddr), host, port, secure+devCMPPHelp(ctx, n), devAPIHelp(ctx, n))
+`, localAddr(n.SMPPAddr), localAddr(n.HTTPAddr), sim, localAddr(n.SMPPAddr), host, port, secure+devCMPPHelp(ctx, n), devAPIHelp(ctx, n))
 }
 
 // localAddr returns the address at which this machine's clients reach a listener.

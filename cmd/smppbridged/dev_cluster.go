@@ -9,6 +9,8 @@ import (
 	"net"
 	"path/filepath"
 	"time"
+
+	"smppbridge/cmd/smppbridged/internal/node"
 )
 
 // maxDevNodes is the highest value of the flag --node.
@@ -89,12 +91,12 @@ func devNode(ctx context.Context, f devFlags, log *slog.Logger, out io.Writer) e
 	if f.node > 1 {
 		fmt.Fprintf(out, "n%d waits to be joined. If it is not a member yet, run: smppctl cluster join n%d %s\n", f.node, f.node, f.cluster)
 	}
-	n, err := start(ctx, opts)
+	n, err := node.Start(ctx, opts)
 	if err != nil {
 		return unlessStopped(ctx, err)
 	}
 	printDevHelp(ctx, out, n, f.sim, "")
-	return n.wait(ctx)
+	return n.Wait(ctx)
 }
 
 // simulateWhenFree waits until the address f.sim is free, and then runs the simulator there

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"context"
 	"errors"
 	"log/slog"
 	"os"
@@ -9,9 +8,7 @@ import (
 	"slices"
 
 	"smppbridge/cmd/internal/policytext"
-	"smppbridge/cmd/smppbridged/internal/policychange"
 	"smppbridge/configs"
-	"smppbridge/store"
 )
 
 // These files in the data directory hold the values of the last start.
@@ -19,10 +16,6 @@ const (
 	simAddrFile = "simulator-address"
 	webhookFile = "webhook-flag"
 )
-
-// devFlagsAuthor is the author of a version that the flags have edited. It counts as an operator,
-// so the next start keeps that version too.
-const devFlagsAuthor = policychange.OperatorPrefix + "[flags of dev]"
 
 // A devStart holds the values of one start that are part of the policy.
 type devStart struct {
@@ -76,20 +69,4 @@ func (s devStart) amend(doc []byte, last devStart, log *slog.Logger) []byte {
 		keep("--cmpp", edited, err)
 	}
 	return []byte(text)
-}
-
-// hasChangedDevPolicy reports whether the dev command finds a policy that is not its built-in one.
-func (n *node) hasChangedDevPolicy() bool {
-	cur := n.store.Policy()
-	return n.opts.AmendPolicy != nil && cur.Version != 0 && cur.Author != n.opts.NodeID
-}
-
-// keepDevPolicy keeps the policy in force, with the changes that the flags ask for.
-func (n *node) keepDevPolicy(ctx context.Context) error {
-	cur := n.store.Policy()
-	doc := n.opts.AmendPolicy(cur.Doc)
-	if policytext.Same(cur.Doc, doc) {
-		return nil
-	}
-	return n.commitPolicy(ctx, &store.PutPolicy{Base: cur.Version, Doc: doc, Author: devFlagsAuthor})
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/smpp"
 	"smppbridge/smpp/smpptest"
 )
@@ -18,8 +19,8 @@ func wantAdminAnswer(s *system, method, path, body string, code int, text string
 }
 
 func TestDrainEmptiesLeaderAndUndrainRestoresIt(t *testing.T) {
-	s := startThree(t, devAccounts(t), func(o *options) { o.SMPP.Listen, o.API.Listen = freeAddr(t), freeAddr(t) }).awaitLeader()
-	app, e := newApplication(s, "test"), smpptest.Dial(t, s.node.smppAddr.String())
+	s := startThree(t, devAccounts(t), func(o *node.Options) { o.SMPP.Listen, o.API.Listen = freeAddr(t), freeAddr(t) }).awaitLeader()
+	app, e := newApplication(s, "test"), smpptest.Dial(t, s.SMPPAddr.String())
 	e.MustBind(smpp.Transmitter, "test", password)
 
 	// A drain begins with a grace period (grace_ms). In this period, /readyz fails, but the
@@ -30,7 +31,7 @@ func TestDrainEmptiesLeaderAndUndrainRestoresIt(t *testing.T) {
 	wantAdminAnswer(s, "GET", "/readyz", "", 503, "drained")
 	wantAdminAnswer(s, "GET", "/metrics", "", 200, "\nsmppbridge_drained 1")
 	wantAdminAnswer(s, "GET", "/v1/cluster/readiness", "", 200, "drained")
-	s.eventually("the leadership moves in the grace period", func() bool { return !s.cluster.IsLeader() })
+	s.eventually("the leadership moves in the grace period", func() bool { return !s.Cluster.IsLeader() })
 	app.send(plainSMS).is(http.StatusOK, 0)
 	awaitForks()
 	wantAdminAnswer(s, "POST", "/v1/undrain", "", 200, `"draining": false`)
@@ -41,10 +42,10 @@ func TestDrainEmptiesLeaderAndUndrainRestoresIt(t *testing.T) {
 	unbind, _ := e.Expect(smpp.UnbindID)
 	e.Respond(unbind.Sequence, smpp.StatusOK, &smpp.UnbindResp{})
 	e.Close()
-	s.eventually("the drain is complete", func() bool { return s.node.drainer.Status().Empty })
+	s.eventually("the drain is complete", func() bool { return s.Drainer.Status().Empty })
 	wantAdminAnswer(s, "GET", "/v1/drain", "", 200, `"leader": false`)
 	// While another program holds one of the ports, an undrain fails and leaves both closed.
-	for _, addr := range []net.Addr{s.node.smppAddr, s.node.apiAddr} {
+	for _, addr := range []net.Addr{s.SMPPAddr, s.APIAddr} {
 		awaitForks()
 		taken, err := net.Listen("tcp", addr.String())
 		if err != nil {
@@ -58,11 +59,11 @@ func TestDrainEmptiesLeaderAndUndrainRestoresIt(t *testing.T) {
 	awaitForks()
 	wantAdminAnswer(s, "POST", "/v1/undrain", "", 200, `"draining": false`)
 	wantAdminAnswer(s, "GET", "/metrics", "", 200, "\nsmppbridge_drained 0")
-	s.eventually("readiness", func() bool { return s.node.ready() == nil })
+	s.eventually("readiness", func() bool { return s.Ready() == nil })
 	c := s.bind("test", smpp.Transceiver)
 	c.receipt(c.mustSubmit("13900000001", "hello")) // A node that still moves its clients sends no receipt.
 	app.send(plainSMS).is(http.StatusOK, 0)
-	resp, err := http.Get("http://" + s.apiAddr.String() + "/api/sms/openapi.json")
+	resp, err := http.Get("http://" + s.APIAddr.String() + "/api/sms/openapi.json")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -71,16 +72,16 @@ func TestDrainEmptiesLeaderAndUndrainRestoresIt(t *testing.T) {
 }
 
 func TestDrainOfOnlyNodeNeedsForce(t *testing.T) {
-	s := startSystem(t, func(o *options) { o.HTTP.Listen = freeAddr(t) })
+	s := startSystem(t, func(o *node.Options) { o.HTTP.Listen = freeAddr(t) })
 	wantAdminAnswer(s, "POST", "/v1/drain", `{}`, 409, "no other node")
 	wantAdminAnswer(s, "GET", "/readyz", "", 200, "ready")
-	want(t, "readiness that the members see after the refusal", s.drainer.Readiness(t.Context())[0].Ready, "ready")
+	want(t, "readiness that the members see after the refusal", s.Drainer.Readiness(t.Context())[0].Ready, "ready")
 	c := s.bind("test", smpp.Transmitter)
 	wantAdminAnswer(s, "POST", "/v1/drain", `{"force":true}`, 200, `"draining": true`)
 	unbind, _ := c.Expect(smpp.UnbindID)
-	s.eventually("the drain has looked for another leader", func() bool { return s.drainer.Status().Problem != "" })
-	want(t, "the node is empty while a client is bound", s.drainer.Status().Empty, false)
+	s.eventually("the drain has looked for another leader", func() bool { return s.Drainer.Status().Problem != "" })
+	want(t, "the node is empty while a client is bound", s.Drainer.Status().Empty, false)
 	c.Respond(unbind.Sequence, smpp.StatusOK, &smpp.UnbindResp{})
 	c.Close()
-	s.eventually("the drain is complete", func() bool { return s.node.drainer.Status().Empty })
+	s.eventually("the drain is complete", func() bool { return s.Drainer.Status().Empty })
 }

@@ -12,7 +12,7 @@ import (
 func TestExplainAgreesWithSubmit(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
-	c, node := s.bind("otp", smpp.Transmitter), adminapi.Client{Addr: s.httpAddr.String()}
+	c, node := s.bind("otp", smpp.Transmitter), adminapi.Client{Addr: s.HTTPAddr.String()}
 	for text, reason := range map[string]string{
 		"您的验证码是471100，5分钟内有效，请勿泄露。": "",
 		"您的验证码是47x，5分钟内有效，请勿泄露。":    "variable_refused",

@@ -137,5 +137,5 @@ func TestARefusedLeaderIsNamedAndAnotherSends(t *testing.T) {
 	n2.bind("otp", smpp.Transmitter).mustSubmit(phone, "您的验证码是"+privateCode+"，5分钟内有效，请勿泄露。")
 	n2.eventually("the SMS", func() bool { return n2.smsCount(phone) == 1 })
 	n2.awaitMemberProblems("refuses the sends of node n1")
-	n1.eventually("n1 to accept messages as a follower", func() bool { return n1.ready() == nil })
+	n1.eventually("n1 to accept messages as a follower", func() bool { return n1.Ready() == nil })
 }

@@ -10,6 +10,7 @@ import (
 
 	"smppbridge/bridge/aliyun/aliyunsim"
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/configs"
 	"smppbridge/smpp"
 	"smppbridge/store"
@@ -29,7 +30,7 @@ var keepForgotten = []string{
 // is covered too.
 func TestForgetCoversEveryView(t *testing.T) {
 	t.Parallel()
-	s := startSystem(t, ownsNumbers, func(o *options) {
+	s := startSystem(t, ownsNumbers, func(o *node.Options) {
 		o.API.Listen = "127.0.0.1:0"
 		o.Policy = []byte(strings.Replace(string(o.Policy), "on_uncertain: resend, resend_after: 1s", "on_uncertain: resend, resend_after: 30m", 1))
 	})
@@ -39,9 +40,9 @@ func TestForgetCoversEveryView(t *testing.T) {
 	app.awaitFinal(id)
 	s.fault(aliyunsim.Fault{Kind: aliyunsim.FaultError500, Count: 1})
 	s.bind("test", smpp.Transceiver).mustSubmit(phone, "hello")
-	s.eventually("a message is uncertain", func() bool { return s.store.Figures().Messages[store.StateUncertain] == 1 })
+	s.eventually("a message is uncertain", func() bool { return s.Store.Figures().Messages[store.StateUncertain] == 1 })
 	s.bind("otp", smpp.Transceiver).submit(phone, "refused")
-	_, err := s.cluster.Propose(t.Context(), &store.Incoming{Items: []store.IncomingItem{
+	_, err := s.Cluster.Propose(t.Context(), &store.Incoming{Items: []store.IncomingItem{
 		{Account: store.NoOwner, Source: store.Address{Addr: phone}, Text: incomingText},
 		{Account: store.NoOwner, Source: store.Address{Addr: "13900000001"}, Text: "stays"},
 	}})
@@ -75,7 +76,7 @@ func TestForgetCoversEveryView(t *testing.T) {
 			t.Errorf("the view %s does not show the number before it is forgotten", view)
 		}
 	}
-	copied := filepath.Join(s.opts.DataDir, journalName, "2026-01-05.db.copy") // only an erasure complains about this file
+	copied := filepath.Join(s.opts.DataDir, node.JournalName, "2026-01-05.db.copy") // only an erasure complains about this file
 	write(t, copied, strings.Repeat(" ", 1<<20-5)+phone+strings.Repeat(" ", 1<<20))
 	s.mustRequest("POST", "/v1/messages/forget", `{"phone":"`+phone+`"}`, 200, nil)
 	if views := showing(); len(views) > 0 {
@@ -102,28 +103,28 @@ func TestForgetCoversEveryView(t *testing.T) {
 }
 
 func (s *system) adminRequest(method, target, body string) (int, string) {
-	return request(s.t, method, "http://"+s.httpAddr.String()+target, body)
+	return request(s.t, method, "http://"+s.HTTPAddr.String()+target, body)
 }
 
 // The others have deleted their old log entries when the node returns.
 func TestLongAbsentNodeGetsItsWholeJournal(t *testing.T) {
 	t.Parallel()
-	f := startThree(t, func(o *options) { o.Cluster.LogAge = configs.Duration(2 * time.Second) })
+	f := startThree(t, func(o *node.Options) { o.Cluster.LogAge = configs.Duration(2 * time.Second) })
 	s, away := f.leader()
 	c := s.bind("test", smpp.Transceiver)
 	c.receipt(c.mustSubmit(phone, "hello"))
 	away.stop()
 	c.mustSubmit("13900000001", "hello")
 	s.eventually("the message is sent", func() bool { return s.journalColumn("segments") == s.journalColumn("1") })
-	missed, _ := s.store.Applied()
+	missed, _ := s.Store.Applied()
 	s.eventually("the entries have left the logs", func() bool {
-		return !slices.ContainsFunc(f.nodes, func(n *system) bool { return n != away && n.cluster.Figures().LogFirstIndex <= missed })
+		return !slices.ContainsFunc(f.nodes, func(n *system) bool { return n != away && n.Cluster.Figures().LogFirstIndex <= missed })
 	})
 	away.start()
 	away.eventually("the journal is whole", func() bool {
 		away.importAll()
-		return away.journalColumn("steps") == s.journalColumn("steps") && len(away.journal.Missing(time.Time{}, time.Time{})) == 0
+		return away.journalColumn("steps") == s.journalColumn("steps") && len(away.Journal.Missing(time.Time{}, time.Time{})) == 0
 	})
-	want(t, "the node got a snapshot", away.cluster.Figures().SnapshotsReceived > 0, true)
+	want(t, "the node got a snapshot", away.Cluster.Figures().SnapshotsReceived > 0, true)
 	away.wantVisible("2 2 2")
 }

@@ -4,6 +4,8 @@ import (
 	"net/http"
 	"strings"
 	"testing"
+
+	"smppbridge/cmd/smppbridged/internal/node"
 )
 
 // A malicious web page could reach the admin API through an operator's browser. The node
@@ -12,7 +14,7 @@ import (
 // work.
 func TestAdminGuard(t *testing.T) {
 	t.Parallel()
-	guest := userAt(t, startSystem(t).httpAddr.String())
+	guest := userAt(t, startSystem(t).HTTPAddr.String())
 	for _, host := range []string{"evil.example:9775", "evil.example", "127.0.0.1.evil.example", "localhost.evil.example"} {
 		rebound := guest.with("Host", host).with("Sec-Fetch-Site", "same-origin")
 		rebound.expect(421, "GET /v1/cluster/snapshot", "POST /v1/resume", "GET /debug/pprof/heap", "GET /", loginLine("a", "b"))
@@ -27,7 +29,7 @@ func TestAdminGuard(t *testing.T) {
 // A proxy can make the console's own forms look foreign. They stay refused, and a page names the cure.
 func TestConsoleExplainsOtherSite(t *testing.T) {
 	t.Parallel()
-	guest := userAt(t, startSystem(t).httpAddr.String())
+	guest := userAt(t, startSystem(t).HTTPAddr.String())
 	proxied := guest.with("Origin", "http://10.0.0.1:8090")
 	for _, path := range []string{"/login", "/pause"} {
 		page := proxied.browse(403, path, "kind", "all")
@@ -46,7 +48,7 @@ func TestConsoleExplainsOtherSite(t *testing.T) {
 func TestCallbackFrom(t *testing.T) {
 	t.Parallel()
 	for from, want := range map[string]int{"127.0.0.0/8": http.StatusOK, "192.0.2.0/24": http.StatusForbidden} {
-		s := startSystem(t, func(o *options) { o.Callback.From = []string{from} })
+		s := startSystem(t, func(o *node.Options) { o.Callback.From = []string{from} })
 		if got, _ := s.push("/callback/"+callbackSecret+"/smsreport", "[]"); got != want {
 			t.Errorf("callback.from %s: status = %d, want %d", from, got, want)
 		}

@@ -19,7 +19,7 @@ func BenchmarkHistory(b *testing.B) {
 			n := startConsoleBenchNode(b, 5, files)
 			for _, request := range [][2]string{{"page", "/messages/" + id}, {"where", "/v1/messages/" + id + "?explain=true"}} {
 				b.Run(request[0], func(b *testing.B) {
-					load := func() { loadConsolePage(b, n.admin.server.Handler, request[1]) }
+					load := func() { loadConsolePage(b, n.AdminHandler(), request[1]) }
 					load()
 					cpu := processorTime(b, func() {
 						for b.Loop() {
@@ -29,7 +29,7 @@ func BenchmarkHistory(b *testing.B) {
 					b.ReportMetric(cpu.Seconds()*1000/float64(b.N), "cpu-ms/op")
 				})
 			}
-			if kept := len(n.journal.Days()); kept != days {
+			if kept := len(n.Journal.Days()); kept != days {
 				b.Errorf("days in the journal = %d, want %d", kept, days)
 			}
 		})

@@ -14,6 +14,7 @@ import (
 
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/smppbridged/internal/httpserver"
+	"smppbridge/cmd/smppbridged/internal/node"
 )
 
 func TestIdleConnectionsMakeRoomOnEveryHTTPListener(t *testing.T) {
@@ -21,13 +22,13 @@ func TestIdleConnectionsMakeRoomOnEveryHTTPListener(t *testing.T) {
 		t.Skip("runs with LONG=1")
 	}
 	t.Parallel()
-	s := startSystem(t, func(o *options) { o.API.Listen = "127.0.0.1:0" })
+	s := startSystem(t, func(o *node.Options) { o.API.Listen = "127.0.0.1:0" })
 	addrs := map[string]net.Addr{
-		"api": s.apiAddr, "callback": s.callbackAddr, "admin": s.httpAddr,
+		"api": s.APIAddr, "callback": s.CallbackAddr, "admin": s.HTTPAddr,
 		"admin_socket": &net.UnixAddr{Net: "unix", Name: filepath.Join(s.opts.DataDir, adminapi.SocketName)},
 	}
 	for name, limit := range map[string]int{"api": 5000, "callback": 1000, "admin": 1000, "admin_socket": 100} {
-		want(t, name+": options", httpListeners[name], httpserver.Options{MaxConnections: limit, Operators: strings.HasPrefix(name, "admin")})
+		want(t, name+": options", node.HTTPListeners[name], httpserver.Options{MaxConnections: limit, Operators: strings.HasPrefix(name, "admin")})
 		t.Run(name, func(t *testing.T) {
 			request := "GET /healthz HTTP/1.1\r\nHost: localhost\r\n\r\n"
 			if name == "callback" { // it closes the connection after a 404

@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"smppbridge/cmd/smppbridged/internal/node"
 )
 
 func TestHTTPWrongCredentialsLookAlike(t *testing.T) {
@@ -23,7 +25,7 @@ func TestHTTPWrongCredentialsLookAlike(t *testing.T) {
 	wantSMS(s, 0)
 }
 
-func trustLoopbackProxy(o *options) { o.API.Proxy.From = []string{"127.0.0.1"} }
+func trustLoopbackProxy(o *node.Options) { o.API.Proxy.From = []string{"127.0.0.1"} }
 
 // Five wrong passwords, also through a dialect, lock out the client's address for one second. On a
 // slow machine the lockout may end before the test sees it. The test then retries from another address.

@@ -9,6 +9,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"smppbridge/cmd/smppbridged/internal/node"
 )
 
 const testDialects = `dialects:
@@ -22,13 +24,13 @@ const testDialects = `dialects:
   - {name: key, path: /v2/send.json, account: old, fields: {password: apikey}, answer: {ok: OK}}
 `
 
-func addDialects(o *options) { o.Policy = append(o.Policy, testDialects...) }
+func addDialects(o *node.Options) { o.Policy = append(o.Policy, testDialects...) }
 
 // callDialect returns the status and the body. It replaces PW by the password.
 func (s *system) callDialect(line, body string, header ...string) string {
 	s.t.Helper()
 	method, target, _ := strings.Cut(strings.ReplaceAll(line, "PW", password), " ")
-	req, _ := http.NewRequestWithContext(s.t.Context(), method, "http://"+s.apiAddr.String()+target, strings.NewReader(strings.ReplaceAll(body, "PW", password)))
+	req, _ := http.NewRequestWithContext(s.t.Context(), method, "http://"+s.APIAddr.String()+target, strings.NewReader(strings.ReplaceAll(body, "PW", password)))
 	if req.Close = true; header != nil {
 		req.Header.Set(header[0], header[1])
 	}

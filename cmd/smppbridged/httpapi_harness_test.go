@@ -12,6 +12,7 @@ import (
 
 	"smppbridge/bridge/httpapi"
 	"smppbridge/bridge/httpapi/openapitest"
+	"smppbridge/cmd/smppbridged/internal/node"
 )
 
 // The tests in httpapi_*_test.go act as an application that calls the HTTP API of running
@@ -27,12 +28,12 @@ const (
 // devAccounts returns an option that enables the HTTP API and uses the policy of `smppbridged
 // dev`. Each string argument adds an account to that policy. The string is a system_id,
 // optionally followed by YAML settings, such as "shop, window: 2".
-func devAccounts(t *testing.T, more ...string) func(*options) {
+func devAccounts(t *testing.T, more ...string) func(*node.Options) {
 	text := devPolicy
 	for _, a := range more {
 		text += `  - {password_hash: "HASH", sign_name: 阿里云测试, templates: [SMS_100000001, SMS_100000003], system_id: ` + a + "}\n"
 	}
-	return func(o *options) {
+	return func(o *node.Options) {
 		_, rest, _ := strings.Cut(string(o.Policy), `endpoint: "`)
 		simulator, _, _ := strings.Cut(rest, `"`)
 		o.Policy = []byte(strings.NewReplacer("ENDPOINT", simulator, "HASH", hashOf(t, password),
@@ -79,7 +80,7 @@ type smsResponse struct {
 func (a application) call(method, path, body string, headers ...string) smsResponse {
 	a.t.Helper()
 	r := smsResponse{t: a.t}
-	req, _ := http.NewRequestWithContext(a.t.Context(), method, "http://"+a.node.apiAddr.String()+path, strings.NewReader(body))
+	req, _ := http.NewRequestWithContext(a.t.Context(), method, "http://"+a.node.APIAddr.String()+path, strings.NewReader(body))
 	if a.account != "" {
 		req.SetBasicAuth(a.account, a.password)
 	}

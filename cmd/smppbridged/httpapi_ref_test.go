@@ -36,7 +36,7 @@ func TestHTTPUnknownResultIsRepeatedSafely(t *testing.T) {
 	t.Parallel()
 	f := startThree(t, devAccounts(t))
 	for _, s := range f.nodes {
-		s.eventually("the cluster has switched to the newest version", func() bool { return s.store.ClusterVersion() == store.Version })
+		s.eventually("the cluster has switched to the newest version", func() bool { return s.Store.ClusterVersion() == store.Version })
 	}
 	var r smsResponse
 	f.nodes[0].eventually("a response other than 503", func() bool {
@@ -44,7 +44,7 @@ func TestHTTPUnknownResultIsRepeatedSafely(t *testing.T) {
 		app := newApplication(leader, "test")
 		r = app.send(smsWithRef)
 		leader.eventually("the node is neither the leader nor ready", func() bool {
-			return !leader.cluster.IsLeader() && app.call(http.MethodGet, "/readyz", "").status == 503
+			return !leader.Cluster.IsLeader() && app.call(http.MethodGet, "/readyz", "").status == 503
 		})
 		app.send(plainSMS).is(503, 8)
 		restart()
@@ -59,7 +59,7 @@ func TestHTTPUnknownResultIsRepeatedSafely(t *testing.T) {
 func TestRefIsFoundAndMasked(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t, devAccounts(t))
-	app, user := newApplication(s, "test"), userAt(t, s.httpAddr.String())
+	app, user := newApplication(s, "test"), userAt(t, s.HTTPAddr.String())
 	const ref = "login-13800138000"
 	id := app.send(plainSMSWith(`"ref":"1017"`)).id()
 	app.send(`{"phone":"13800138000,13900139000","content":"private","ref":"`+ref+`"}`).is(200, 0)

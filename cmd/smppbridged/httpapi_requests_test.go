@@ -125,7 +125,7 @@ func TestHTTPMethodsPathsAndBrowsers(t *testing.T) {
 	s := startSystem(t, devAccounts(t))
 	app := newApplication(s, "test")
 	app.call(http.MethodGet, "/api/sms/x", "").is(404, 3)
-	_, document := request(t, http.MethodGet, "http://"+s.apiAddr.String()+"/api/sms/openapi.json", "")
+	_, document := request(t, http.MethodGet, "http://"+s.APIAddr.String()+"/api/sms/openapi.json", "")
 	want(t, "the OpenAPI document is served without a password", strings.Contains(document, `"openapi"`), true)
 	const origin = "Origin: https://other.example"
 	for _, r := range []smsResponse{

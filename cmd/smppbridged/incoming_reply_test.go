@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/smpp"
 )
 
@@ -13,7 +14,7 @@ import (
 // argument is a comma-separated list of JSON objects.
 func (s *system) pushIncoming(elements string) {
 	s.t.Helper()
-	url := "http://" + s.callbackAddr.String() + "/callback/" + callbackSecret + "/smsup"
+	url := "http://" + s.CallbackAddr.String() + "/callback/" + callbackSecret + "/smsup"
 	s.eventually("the node accepts the push", func() bool {
 		status, _ := request(s.t, "POST", url, "["+elements+"]")
 		return status == 200
@@ -30,7 +31,7 @@ func TestDocumentedReplyOptsOut(t *testing.T) {
 	for _, source := range []string{"push", "queue"} {
 		t.Run(source, func(t *testing.T) {
 			sim, addr := newQueueSimulator(t)
-			s := newSystem(t, sim, addr, readsQueues(addr), func(o *options) { // Apply opt-outs to the message class "notice". The test avoids promotions, because they may be sent only at certain hours.
+			s := newSystem(t, sim, addr, readsQueues(addr), func(o *node.Options) { // Apply opt-outs to the message class "notice". The test avoids promotions, because they may be sent only at certain hours.
 				o.Policy = bytes.Replace(o.Policy, []byte("system_id: test,"), []byte("system_id: test, opt_out: {classes: [notice]},"), 1)
 			})
 			s.start()

@@ -8,6 +8,7 @@ import (
 
 	"smppbridge/bridge/aliyun/aliyunsim"
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/smpp"
 )
 
@@ -32,7 +33,7 @@ func (c *client) nextIncoming() (from, dest, text string) {
 // requestJSON sends a request to the admin listener, decodes the response and returns the status.
 func (s *system) requestJSON(method, path, body string, answer any) int {
 	s.t.Helper()
-	status, said := request(s.t, method, "http://"+s.httpAddr.String()+path, body)
+	status, said := request(s.t, method, "http://"+s.HTTPAddr.String()+path, body)
 	if err := json.Unmarshal([]byte(said), answer); err != nil {
 		s.t.Fatal(err)
 	}
@@ -42,7 +43,7 @@ func (s *system) requestJSON(method, path, body string, answer any) int {
 // ownsNumbers changes the policy of the ESME account "test". The account receives all incoming
 // messages whose destination begins with 1069. Opt-outs apply to the account's message class
 // "notice".
-func ownsNumbers(o *options) {
+func ownsNumbers(o *node.Options) {
 	o.Policy = []byte(strings.Replace(string(o.Policy), "system_id: test,",
 		`system_id: test, incoming: {dest_codes: ["1069*"]}, opt_out: {classes: [notice]},`, 1))
 }
@@ -52,7 +53,7 @@ func ownsNumbers(o *options) {
 func TestIncomingMessages(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t, ownsNumbers)
-	s.sim.SetIncomingURL("http://" + s.callbackAddr.String() + "/callback/" + callbackSecret + "/smsup")
+	s.sim.SetIncomingURL("http://" + s.CallbackAddr.String() + "/callback/" + callbackSecret + "/smsup")
 	up := aliyunsim.SmsUp{Phone: phone, Content: incomingText, DestCode: "106900001", SequenceID: 7, SendTime: "2026-11-21 10:00:00"}
 	if _, err := s.sim.Receive(up, up); err != nil {
 		t.Fatal(err)
@@ -61,19 +62,19 @@ func TestIncomingMessages(t *testing.T) {
 		t.Errorf("unexpected incoming message: source length = %d, destination = %s, text length = %d", len(from), dest, len(text))
 	}
 	// Wait before disconnecting. The node would deliver an unacknowledged message again.
-	s.eventually("the first message is acknowledged", func() bool { return s.store.Figures().Incoming == 0 })
+	s.eventually("the first message is acknowledged", func() bool { return s.Store.Figures().Incoming == 0 })
 	s.hangUp()
-	s.eventually("no ESME is bound", func() bool { return len(s.store.Binds("test")) == 0 })
+	s.eventually("no ESME is bound", func() bool { return len(s.Store.Binds("test")) == 0 })
 	up.Content, up.SequenceID = "second", 8
 	if _, err := s.sim.Receive(up); err != nil {
 		t.Fatal(err)
 	}
-	s.eventually("the second message is committed", func() bool { return s.store.Figures().Incoming == 1 })
+	s.eventually("the second message is committed", func() bool { return s.Store.Figures().Incoming == 1 })
 	s.restart()
 	if _, _, text := s.bind("test", smpp.Transceiver).nextIncoming(); text != "second" {
 		t.Errorf("text after a restart = %q, want \"second\"", text)
 	}
-	s.eventually("the outbox is empty", func() bool { return s.store.Figures().Incoming == 0 })
+	s.eventually("the outbox is empty", func() bool { return s.Store.Figures().Incoming == 0 })
 }
 
 // After a recipient opts out by replying "R", the node refuses submits to that phone number. An
@@ -81,7 +82,7 @@ func TestIncomingMessages(t *testing.T) {
 func TestOptOuts(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t, ownsNumbers)
-	s.sim.SetIncomingURL("http://" + s.callbackAddr.String() + "/callback/" + callbackSecret + "/smsup")
+	s.sim.SetIncomingURL("http://" + s.CallbackAddr.String() + "/callback/" + callbackSecret + "/smsup")
 	c := s.bind("test", smpp.Transceiver)
 	if _, err := s.sim.Receive(aliyunsim.SmsUp{Phone: phone, Content: "r", DestCode: "1069"}); err != nil {
 		t.Fatal(err)

@@ -10,6 +10,7 @@ import (
 
 	"github.com/ncruces/go-sqlite3"
 
+	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/smpp"
 	"smppbridge/store/journal"
 )
@@ -25,7 +26,7 @@ func TestMemberCopiesTheJournal(t *testing.T) {
 	c.receipt(c.mustSubmit("13912340000", "private"))
 	s.sync()
 	s.stop()
-	if err := os.RemoveAll(filepath.Join(s.opts.DataDir, journalName)); err != nil {
+	if err := os.RemoveAll(filepath.Join(s.opts.DataDir, node.JournalName)); err != nil {
 		t.Fatal(err)
 	}
 	s.start()
@@ -43,10 +44,10 @@ func TestMemberCopiesTheJournal(t *testing.T) {
 
 	// The check before a backup finds a deleted row, and the member copies it again.
 	day := status.Days[0].Day
-	want(t, "error", s.journal.Read(t.Context(), day, func(conn *sqlite3.Conn) error { return conn.Exec("DELETE FROM messages") }), nil)
+	want(t, "error", s.Journal.Read(t.Context(), day, func(conn *sqlite3.Conn) error { return conn.Exec("DELETE FROM messages") }), nil)
 	s.ask(http.MethodGet, "/v1/journal?check=true", "")
 	s.eventually("the deleted row", func() bool {
-		page, err := s.journal.Find(t.Context(), journal.Query{})
+		page, err := s.Journal.Find(t.Context(), journal.Query{})
 		return err == nil && len(page.Messages) == 1 && len(page.Missing) == 0
 	})
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/ncruces/go-sqlite3"
 
+	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/smpp"
 )
 
@@ -18,10 +19,10 @@ import (
 func (s *system) journalColumn(expression string) string {
 	s.t.Helper()
 	s.sync()
-	err := s.journal.Sync(s.t.Context())
+	err := s.Journal.Sync(s.t.Context())
 	var values []string
-	for _, d := range s.journal.Days() {
-		err = errors.Join(err, s.journal.Read(s.t.Context(), d, func(conn *sqlite3.Conn) error {
+	for _, d := range s.Journal.Days() {
+		err = errors.Join(err, s.Journal.Read(s.t.Context(), d, func(conn *sqlite3.Conn) error {
 			rows, _, err := conn.Prepare("SELECT " + expression + " FROM messages WHERE whole = 0 ORDER BY number")
 			if err != nil {
 				return err
@@ -43,11 +44,11 @@ func TestStepsDiskFails(t *testing.T) {
 	s := startSystem(t)
 	c := s.bind("test", smpp.Transceiver)
 	c.receipt(c.mustSubmit(phone, "private"))
-	dir := filepath.Join(s.opts.DataDir, journalName)
+	dir := filepath.Join(s.opts.DataDir, node.JournalName)
 	want(t, "rename error", os.Rename(dir, dir+".away"), nil)
 	// Sync closes the journal's current file. The next write must create a file in the missing
 	// directory, and will fail.
-	_ = s.journal.Sync(t.Context())
+	_ = s.Journal.Sync(t.Context())
 	// Trigger that write by disconnecting the client.
 	s.hangUp()
 	<-s.done
@@ -59,7 +60,7 @@ func TestStepsDiskFails(t *testing.T) {
 	want(t, "rename error", os.Rename(dir+".away", dir), nil)
 	s.start()
 	want(t, "states", s.journalColumn("state"), "delivered")
-	want(t, "gaps in the journal", len(s.journal.Missing(time.Time{}, time.Time{})), 0)
+	want(t, "gaps in the journal", len(s.Journal.Missing(time.Time{}, time.Time{})), 0)
 }
 
 // The test sends two messages. It then resets the state file and the journal to the time
@@ -79,19 +80,19 @@ func TestRecoverKeepsTheJournal(t *testing.T) {
 	c.receipt(c.mustSubmit("13900000002", "private"))
 	s.hangUp()
 	s.stop()
-	for _, name := range []string{stateName, journalName} {
+	for _, name := range []string{node.StateName, node.JournalName} {
 		path := filepath.Join(s.opts.DataDir, name)
 		want(t, "error while restoring the old files", errors.Join(os.RemoveAll(path), os.Rename(filepath.Join(old, name), path)), nil)
 	}
 	s.mustRecover("--restored")
 	s.start()
 	want(t, "messages", s.journalColumn("phone || ' ' || state"), "13900000001 delivered,13900000002 delivered")
-	want(t, "gaps in the journal", len(s.journal.Missing(time.Time{}, time.Time{})), 1)
+	want(t, "gaps in the journal", len(s.Journal.Missing(time.Time{}, time.Time{})), 1)
 }
 
 func TestJournalSettings(t *testing.T) {
 	t.Parallel()
-	s := startSystem(t, func(o *options) { o.Journal.Enabled = false })
+	s := startSystem(t, func(o *node.Options) { o.Journal.Enabled = false })
 	send := func() {
 		c := s.bind("test", smpp.Transceiver)
 		id := c.mustSubmit(phone, "private")
@@ -105,7 +106,7 @@ func TestJournalSettings(t *testing.T) {
 		c.receipt(id)
 	}
 	send()
-	want(t, "the journal folder exists although the journal is disabled", exists(filepath.Join(s.opts.DataDir, journalName)), false)
+	want(t, "the journal folder exists although the journal is disabled", exists(filepath.Join(s.opts.DataDir, node.JournalName)), false)
 	s.opts.Journal.Enabled = true
 	for _, s.opts.Journal.Texts = range []bool{false, true} {
 		s.restart()
@@ -113,5 +114,5 @@ func TestJournalSettings(t *testing.T) {
 	}
 	want(t, "texts", s.journalColumn("text"), ",,private,一二")
 	want(t, "numbers of parts", s.journalColumn("json_array_length('[' || parts || ']')"), "0,2,0,2")
-	want(t, "gaps in the journal", len(s.journal.Missing(time.Time{}, time.Time{})), 1)
+	want(t, "gaps in the journal", len(s.Journal.Missing(time.Time{}, time.Time{})), 1)
 }

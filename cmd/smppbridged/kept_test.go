@@ -10,6 +10,8 @@ import (
 
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/cmpp"
+	"smppbridge/cmd/smppbridged/internal/node"
+	"smppbridge/cmd/smppbridged/internal/service"
 	"smppbridge/smpp"
 	"smppbridge/store/journal"
 )
@@ -27,7 +29,7 @@ func addShippedTemplate(c userClient) browsedPage {
 func TestConsoleKeepsTextsAndSendsThem(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
-	c := userAt(t, s.httpAddr.String())
+	c := userAt(t, s.HTTPAddr.String())
 	const texts, kept = "/accounts/otp/texts", "/accounts/otp/kept"
 	hasWarning := func() bool { return strings.Contains(c.browse(200, "/").html, kept) }
 	offer := c.browse(200, texts)
@@ -74,7 +76,7 @@ func TestKeptTextsSurviveKilledLeader(t *testing.T) {
 	f := prepareThree(t)
 	killLeader := f.startWithProcess()
 	s, survivors := f.nodes[1], f.nodes[1:]
-	c := userAt(t, s.httpAddr.String())
+	c := userAt(t, s.HTTPAddr.String())
 	s.keepUnmatched()
 	s.sync()
 	submit := func(esme *client, i int) {
@@ -90,7 +92,7 @@ func TestKeptTextsSurviveKilledLeader(t *testing.T) {
 		}
 	}
 	send := func(s *system, q adminapi.KeptRequest) (adminapi.Kept, error) {
-		return adminapi.SendKept.Call(t.Context(), adminapi.Client{Addr: s.httpAddr.String()}, q, nil, "otp")
+		return adminapi.SendKept.Call(t.Context(), adminapi.Client{Addr: s.HTTPAddr.String()}, q, nil, "otp")
 	}
 	awaitUnsent := func(n int) {
 		for _, s := range survivors {
@@ -131,7 +133,7 @@ func TestKeptTextsSurviveKilledLeader(t *testing.T) {
 }
 
 func (s *system) keepUnmatched() {
-	userAt(s.t, s.httpAddr.String()).expect(200, `POST /v1/accounts/otp/settings {"settings":{"keep_unmatched":"true"}}`)
+	userAt(s.t, s.HTTPAddr.String()).expect(200, `POST /v1/accounts/otp/settings {"settings":{"keep_unmatched":"true"}}`)
 }
 
 func TestOldKeptTextsCanBeLeftOut(t *testing.T) {
@@ -146,7 +148,7 @@ func TestOldKeptTextsCanBeLeftOut(t *testing.T) {
 		s.restart()
 	}
 	s.bind("otp", smpp.Transmitter).mustSubmit(keptPhone(2), shippedText(2))
-	offer := addShippedTemplate(userAt(t, s.httpAddr.String()))
+	offer := addShippedTemplate(userAt(t, s.HTTPAddr.String()))
 	offer.shows("Send 1 kept text", "Send 2 kept texts", "Send 3 kept texts")
 	offer.submit(200, "Send 2").shows("2 kept texts are queued", `data-unsent="1" data-matching="1"`)
 }
@@ -154,13 +156,13 @@ func TestOldKeptTextsCanBeLeftOut(t *testing.T) {
 func TestKeptTextIsInTheDailyPost(t *testing.T) {
 	t.Parallel()
 	var group chatGroup
-	s := startSystem(t, group.connect(t), func(o *options) { o.Notify.DailyAt = "00:00" })
+	s := startSystem(t, group.connect(t), func(o *node.Options) { o.Notify.DailyAt = "00:00" })
 	s.keepUnmatched()
 	s.bind("otp", smpp.Transmitter).mustSubmit(keptPhone(0), shippedText(0))
 	awaitProblem(s, "TextsKept", "otp")
-	day, post := journal.DayOf(time.Now()), newDailyPost(s.node)
+	day, post := journal.DayOf(time.Now()), node.NewDailyPost(s.Node)
 	post.Now = day.End
-	defer background(post.Run).wait()
+	defer service.Background(post.Run).Wait()
 	s.eventually("the post", func() bool { return len(group.reports(day)) > 0 })
 	wantTexts(t, group.reports(day)[0], "otp：有短信因没有模板而暂存", "（北京时间）删除")
 }
@@ -182,7 +184,7 @@ func TestCMPPKeepsTexts(t *testing.T) {
 		phones = append(phones, group...)
 	}
 	s.shows("/metrics", `recent_failures{account="a",kind="submit"} 8`, `kept_texts{account="a"} 8`)
-	added := userAt(t, s.httpAddr.String()).browse(200, "/accounts/a/texts/add", "template", "SMS_100000002", "kind.name", "name", "kind.order", "alnum")
+	added := userAt(t, s.HTTPAddr.String()).browse(200, "/accounts/a/texts/add", "template", "SMS_100000002", "kind.name", "name", "kind.order", "alnum")
 	added.submit(200, "Send 8").shows("8 kept texts are queued")
 	wantSMS(s, len(phones))
 }

@@ -22,6 +22,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/cmd/smppbridged/internal/service"
 	"smppbridge/smpp"
 	"smppbridge/smpp/smpptest"
@@ -61,7 +62,7 @@ func BenchmarkLargeBinds(b *testing.B) {
 				reportCollection(b)
 				const idle = 3 * time.Second
 				b.ReportMetric(100*processorTime(b, func() { time.Sleep(idle) }).Seconds()/idle.Seconds(), "%cpu-idle")
-				reportTimes(b, "scrape", func() { loadConsolePage(b, n.admin.server.Handler, "/metrics") })
+				reportTimes(b, "scrape", func() { loadConsolePage(b, n.AdminHandler(), "/metrics") })
 				reportTimes(b, "close", func() { n.closeAll(conns) })
 			}
 		})
@@ -115,7 +116,7 @@ func liveMemory() float64 {
 
 // A largeNode is a node that runs until its benchmark ends.
 type largeNode struct {
-	*node
+	*node.Node
 	b        *testing.B
 	endpoint string // address of the simulator
 }
@@ -132,15 +133,15 @@ func startLargeNode(b *testing.B) largeNode {
 	opts, err := devOptions(devFlags{smpp: anyPort, http: anyPort, callback: anyPort, cluster: anyPort, data: b.TempDir()}, sim.addr)
 	benchMust(b, err)
 	opts.Log, opts.SMPP.MaxSessions, opts.Node.Policy.Follow = log, 60_000, false
-	n, err := start(context.WithoutCancel(b.Context()), opts)
+	n, err := node.Start(context.WithoutCancel(b.Context()), opts)
 	benchMust(b, err)
-	b.Cleanup(func() { benchMust(b, n.wait(b.Context())) })
+	b.Cleanup(func() { benchMust(b, n.Wait(b.Context())) })
 	return largeNode{n, b, sim.addr}
 }
 
 // largePolicy returns a policy in which every second account is restricted to two templates.
 func (n largeNode) largePolicy(accounts int) []byte {
-	hash := regexp.MustCompile(`\$argon2id[^"]+`).Find(n.opts.Policy)
+	hash := regexp.MustCompile(`\$argon2id[^"]+`).Find(n.Store.Policy().Doc)
 	doc := fmt.Appendf(nil, "signatures: [阿里云测试]\nsync: {every: 0s}\nroutes: [{name: main, endpoint: %q, plain: true}]\ntemplates:\n", n.endpoint)
 	for i := range 2 * accounts {
 		doc = fmt.Appendf(doc, "  - {code: SMS_%d, class: notice, text: \"尊敬的${name}，您在商户%d的订单${order}已发货。\"}\n", i, i)
@@ -161,7 +162,7 @@ func (n largeNode) post(path string, request any) *httptest.ResponseRecorder {
 	w, r := httptest.NewRecorder(), httptest.NewRequest(http.MethodPost, path, bytes.NewReader(body))
 	r.Host, r.RemoteAddr = "127.0.0.1", "127.0.0.1:1"
 	r.Header.Set("Content-Type", "application/json")
-	n.admin.server.Handler.ServeHTTP(w, r)
+	n.AdminHandler().ServeHTTP(w, r)
 	return w
 }
 
@@ -176,7 +177,7 @@ func (n largeNode) applyDocument(doc []byte) {
 // bindAll fills conns with bound connections. It runs up to 500 binds concurrently.
 func (n largeNode) bindAll(conns []net.Conn, accounts int) {
 	listener := smpptest.NewListener()
-	go n.server.Serve(n.b.Context(), listener)
+	go n.Server.Serve(n.b.Context(), listener)
 	var g errgroup.Group
 	g.SetLimit(500)
 	for i := range conns {
@@ -206,13 +207,13 @@ func bindTransceiver(conn net.Conn, account string) error {
 
 // closeAll closes the connections and waits until their bind records are removed.
 func (n largeNode) closeAll(conns []net.Conn) {
-	if got := n.store.Figures().Binds; got != len(conns) {
+	if got := n.Store.Figures().Binds; got != len(conns) {
 		n.b.Fatalf("bind records = %d, want %d", got, len(conns))
 	}
 	for _, conn := range conns {
 		conn.Close()
 	}
-	for n.store.Figures().Binds > 0 {
+	for n.Store.Figures().Binds > 0 {
 		time.Sleep(10 * time.Millisecond)
 	}
 }

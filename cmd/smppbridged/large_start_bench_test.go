@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/store"
 )
 
@@ -32,7 +33,7 @@ var (
 //     separate API call, to a different phone number.
 func BenchmarkLargeStart(b *testing.B) {
 	dir := cmp.Or(*largeDir, b.TempDir())
-	if _, err := os.Stat(filepath.Join(dir, stateName)); err != nil {
+	if _, err := os.Stat(filepath.Join(dir, node.StateName)); err != nil {
 		startAndKill(b, dir)
 	}
 	run := func(name string, fill func(*stateFiller)) {
@@ -132,7 +133,7 @@ const fillerBatch = 2000 // messages per command
 // fillOnce calls fill and then creates a marker file with the given name. If the marker already
 // exists, fillOnce does nothing.
 func fillOnce(b *testing.B, dir, name string, fill func(*stateFiller)) {
-	marker, path := filepath.Join(dir, name), filepath.Join(dir, stateName)
+	marker, path := filepath.Join(dir, name), filepath.Join(dir, node.StateName)
 	if _, err := os.Stat(marker); err == nil {
 		return
 	}

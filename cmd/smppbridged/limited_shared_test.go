@@ -12,6 +12,7 @@ import (
 
 	"smppbridge/bridge/aliyun/aliyunsim"
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/smpp"
 	"smppbridge/store"
 )
@@ -23,7 +24,7 @@ const labText = "您的检验报告已出，请到窗口领取。"
 // startDepartments starts a node with the accounts "lab" and "desk". Both may use SMS_200, and
 // "desk" has a fallback template that is not in its list. 150 other templates resemble markedText.
 func startDepartments(t *testing.T) *markedSite {
-	s := &markedSite{marks: []string{"SMS_100000001", "SMS_9"}, system: startSystem(t, func(o *options) {
+	s := &markedSite{marks: []string{"SMS_100000001", "SMS_9"}, system: startSystem(t, func(o *node.Options) {
 		templates := fmt.Sprintf("\ntemplates:\n  - {code: SMS_200, class: notice, text: %s}\n", labText)
 		for i := range 150 {
 			templates += fmt.Sprintf("  - {code: SMS_9%d, class: otp, text: \"您的验证码是${code}，%d天内有效，请勿泄露。\"}\n", i, i)
@@ -86,12 +87,12 @@ func TestLimitedUserSeesTheFallbackTemplate(t *testing.T) {
 // An opt-out without an owner applies to all accounts, but its phone can be any account's customer.
 func TestLimitedUserListsOnlyOwnOptOuts(t *testing.T) {
 	t.Parallel()
-	s := startSystem(t, func(o *options) {
+	s := startSystem(t, func(o *node.Options) {
 		o.Policy = bytes.Replace(o.Policy, []byte("binds: 5,"), []byte("binds: 5, opt_out: {classes: [notice]},"), 1)
 	})
 	site := &markedSite{system: s, root: rootOf(s)}
 	site.root.add("boss", "admin", true)
-	s.sim.SetIncomingURL("http://" + s.callbackAddr.String() + "/callback/" + callbackSecret + "/smsup")
+	s.sim.SetIncomingURL("http://" + s.CallbackAddr.String() + "/callback/" + callbackSecret + "/smsup")
 	if _, err := s.sim.Receive(aliyunsim.SmsUp{Phone: markedPhone, Content: "TD"}); err != nil {
 		t.Fatal(err)
 	}
@@ -116,14 +117,14 @@ func TestLimitedUserListsOnlyOwnOptOuts(t *testing.T) {
 // A group can outlive its first message, which otherwise tells whose group it is.
 func TestAnotherAccountsGroupDoesNotExist(t *testing.T) {
 	t.Parallel()
-	s := startSystem(t, func(o *options) { o.API.Listen = "127.0.0.1:0" })
+	s := startSystem(t, func(o *node.Options) { o.API.Listen = "127.0.0.1:0" })
 	site := &markedSite{system: s, root: rootOf(s)}
 	site.root.expect(200, `POST /v1/brakes {"kind":"prefix","name":"slow:+86137"}`, "GET /v1/brakes")
-	overHTTP := userAt(t, s.apiAddr.String()).with("Authorization", "Basic "+base64.StdEncoding.EncodeToString([]byte("slow:"+password)))
+	overHTTP := userAt(t, s.APIAddr.String()).with("Authorization", "Basic "+base64.StdEncoding.EncodeToString([]byte("slow:"+password)))
 	overHTTP.expect(200, `POST /api/sms/send {"phone":"`+phone+`,`+markedPhone+`","content":"private"}`)
 	s.eventually("the purge of the first message", func() bool {
-		_, _ = s.cluster.Propose(t.Context(), &store.Purge{Before: time.Now().Add(time.Hour).UnixMilli(), Limit: 100}) // The loop repeats it.
-		_, _, err := s.store.Lookup(1)
+		_, _ = s.Cluster.Propose(t.Context(), &store.Purge{Before: time.Now().Add(time.Hour).UnixMilli(), Limit: 100}) // The loop repeats it.
+		_, _, err := s.Store.Lookup(1)
 		return errors.Is(err, store.ErrNotFound)
 	})
 	site.root.add("boss", "admin", true)

@@ -22,7 +22,7 @@ func TestLimitsHoldOnAllNodes(t *testing.T) {
 	own.submit("139", "private")
 	limited, unlimited := s.user("lab", "operate", "test"), s.user("all", "operate")
 	at := func(c userClient, node *system) userClient {
-		c.url = "http://" + node.httpAddr.String()
+		c.url = "http://" + node.HTTPAddr.String()
 		return c
 	}
 	asked := []*system{f.nodes[0], f.nodes[2]}

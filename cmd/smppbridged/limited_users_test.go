@@ -17,6 +17,7 @@ import (
 	"testing"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/smpp"
 	"smppbridge/store/journal"
 )
@@ -41,8 +42,8 @@ func startMarkedSite(t *testing.T) *markedSite {
 	return fillWithMarks(startSystem(t, withMarkedAccount(t)))
 }
 
-func withMarkedAccount(t *testing.T) func(*options) {
-	return func(o *options) {
+func withMarkedAccount(t *testing.T) func(*node.Options) {
+	return func(o *node.Options) {
 		o.Journal.Texts, o.API.Listen = true, "127.0.0.1:0"
 		o.Policy = bytes.ReplaceAll(o.Policy, []byte("sign_name: 阿里云测试,"), []byte("sign_name: 阿里云测试, signatures: [阿里云测试],"))
 		o.Policy = fmt.Appendf(o.Policy, `  - {system_id: %s, password_hash: %q, sign_name: 速通银行, templates: [SMS_100000001], message_id: dec10}
@@ -67,7 +68,7 @@ func fillWithMarks(node *system) *markedSite {
 		`POST /v1/brakes {"kind":"account","name":"zzmark","reason":"zzmark owes money"}`,
 		`POST /v1/brakes {"kind":"prefix","name":"zzmark:+234"}`,
 		`POST /v1/brakes {"kind":"prefix","name":"test:+234"}`)
-	overHTTP := userAt(t, s.apiAddr.String()).with("Authorization", "Basic "+base64.StdEncoding.EncodeToString([]byte(markedAccount+":"+password)))
+	overHTTP := userAt(t, s.APIAddr.String()).with("Authorization", "Basic "+base64.StdEncoding.EncodeToString([]byte(markedAccount+":"+password)))
 	overHTTP.expect(200, `POST /api/sms/send {"phone":"`+markedPhone+`","content":"`+markedText+`","ref":"zzmark-ref"}`)
 	s.held = other.mustSubmit(phone, markedText)
 	s.root.expect(200,
@@ -83,7 +84,7 @@ func fillWithMarks(node *system) *markedSite {
 // user adds a user with a token. Without accounts, the user is not limited.
 func (s *markedSite) user(name, role string, accounts ...string) userClient {
 	body, _ := json.Marshal(adminapi.UserRequest{Name: name, Role: role, Token: true, Accounts: accounts})
-	return userAt(s.t, s.httpAddr.String()).as(s.root.expect(200, "POST /v1/users "+string(body)).field("secret"))
+	return userAt(s.t, s.HTTPAddr.String()).as(s.root.expect(200, "POST /v1/users "+string(body)).field("secret"))
 }
 
 // wantNoMark fails if the answer has a mark that the request did not have.
@@ -107,7 +108,7 @@ func TestLimitedUsersFindNoMark(t *testing.T) {
 	}
 	t.Parallel()
 	s := startMarkedSite(t)
-	mux := s.node.admin.api.Routes()
+	mux := s.AdminAPI().Routes()
 	markedState := func() (state string) {
 		for _, line := range []string{"GET /v1/optouts?account=zzmark", `POST /v1/messages/find {"account":"zzmark","steps":true}`} {
 			state += regexp.MustCompile(`"(since|behind_seconds)": .*`).ReplaceAllString(s.root.expect(200, line).body, "")
@@ -346,8 +347,8 @@ func TestLimitedLoginsWithOpenIDConnect(t *testing.T) {
 	cfg := startIssuer(t, &up)
 	maps.Copy(*cfg.Roles, map[string]string{"lab": "operate", "xray": "operate", "desk": "view"})
 	cfg.Accounts = &map[string][]string{"lab": {"test"}, "xray": {"slow"}, "desk": {"otp"}}
-	s := startSystem(t, func(o *options) { o.HTTP.OIDC = cfg })
-	guest := userAt(t, s.httpAddr.String())
+	s := startSystem(t, func(o *node.Options) { o.HTTP.OIDC = cfg })
+	guest := userAt(t, s.HTTPAddr.String())
 	rootOf(s).add("boss", "admin", true)
 	for groups, accounts := range map[string]string{
 		"lab desk all": "[test]", "lab xray": "[test slow]", "desk": "[otp]", "desk all": "[test otp slow narrow quota]", "lab ops": "[test otp slow narrow quota]",

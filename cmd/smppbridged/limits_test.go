@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/smpp"
 )
 
@@ -35,7 +36,7 @@ func TestRateHolds(t *testing.T) {
 // ESME_RMSGQFUL until a message reaches a final state.
 func TestOpenWindowHolds(t *testing.T) {
 	t.Parallel()
-	s := startSystem(t, func(o *options) { o.Paused = true })
+	s := startSystem(t, func(o *node.Options) { o.Paused = true })
 	c := s.bind("narrow", smpp.Transceiver)
 	var ids []string
 	for range 3 {
@@ -47,7 +48,7 @@ func TestOpenWindowHolds(t *testing.T) {
 	c = s.bind("narrow", smpp.Transceiver)
 	st, _ = c.submit(phone, "private")
 	want(t, "submit status after a restart", st, smpp.StatusMsgQFul)
-	s.bridge.Resume()
+	s.Bridge.Resume()
 	for _, id := range ids {
 		c.receipt(id)
 	}

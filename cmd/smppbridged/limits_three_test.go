@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"smppbridge/cmd/internal/daemontest"
+	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/smpp"
 	"smppbridge/store"
 )
@@ -25,7 +26,7 @@ const calmQPS = 20
 // are in the packages "cluster" and "bridge".
 func TestLimitsOverThreeNodes(t *testing.T) {
 	t.Parallel()
-	f := startThree(t, withoutBatching, func(o *options) {
+	f := startThree(t, withoutBatching, func(o *node.Options) {
 		route := regexp.MustCompile(`(?m)^  - {name: sim, .*$`).Find(o.Policy)
 		calm := bytes.Replace(bytes.Replace(route, []byte("name: sim"), []byte("name: calm"), 1), []byte("qps: 100000"), fmt.Appendf(nil, "qps: %d", calmQPS), 1)
 		o.Policy = bytes.Replace(o.Policy, route, append(append(bytes.Clone(route), '\n'), calm...), 1)
@@ -50,11 +51,11 @@ func (f *testCluster) handOver() {
 func (f *testCluster) handOverTo(other *system) {
 	f.t.Helper()
 	other.eventually("the chosen node is the leader", func() bool {
-		if other.node.cluster.IsLeader() {
+		if other.Cluster.IsLeader() {
 			return true
 		}
 		code, body := other.ask(http.MethodPost, "/v1/cluster/transfer", fmt.Sprintf(`{"node":%q}`, other.opts.NodeID))
-		leads := other.node.cluster.IsLeader()
+		leads := other.Cluster.IsLeader()
 		failed := code == http.StatusServiceUnavailable || code == http.StatusConflict
 		if code != http.StatusOK && !failed && !leads {
 			f.t.Fatalf("transfer: %d %s", code, body)
@@ -163,7 +164,7 @@ func (f *testCluster) testSharedWindow(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			s.eventually("final: "+id, func() bool { _, st, err := s.store.Lookup(n); return err == nil && st.State == store.StateFinal })
+			s.eventually("final: "+id, func() bool { _, st, err := s.Store.Lookup(n); return err == nil && st.State == store.StateFinal })
 		}
 	}
 	if got, others := submitAtOnce(clients, phone); len(got) != 3 {
@@ -179,7 +180,7 @@ func (f *testCluster) testBindStorm(t *testing.T) {
 	var storm bindStorm
 	var esmes sync.WaitGroup
 	for i := range 12 {
-		addr := f.nodes[i%3].smppAddr.String()
+		addr := f.nodes[i%3].SMPPAddr.String()
 		esmes.Go(func() {
 			for k := range 6 {
 				storm.bindBriefly(addr, (i+k)%2 == 0)
@@ -197,7 +198,7 @@ func (f *testCluster) testBindStorm(t *testing.T) {
 		t.Errorf("successful binds = %d, refused binds = %d; want at least 12 and at least 1", storm.binds.Load(), storm.refused.Load())
 	}
 	for _, s := range f.nodes {
-		s.eventually("all bind slots are free", func() bool { return len(s.store.AllBinds()) == 0 })
+		s.eventually("all bind slots are free", func() bool { return len(s.Store.AllBinds()) == 0 })
 	}
 	f.testBindLimit(t)
 }
@@ -301,7 +302,7 @@ func (f *testCluster) testSharedPhone(t *testing.T) {
 			t.Fatal(err)
 		}
 		return func() bool {
-			_, st, err := f.nodes[0].store.Lookup(n)
+			_, st, err := f.nodes[0].Store.Lookup(n)
 			return err == nil && st.State == store.StateFinal
 		}
 	}

@@ -5,15 +5,16 @@ import (
 	"testing"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/configs"
 )
 
 func TestARequiredLoginClosesTheListenerWithoutUsers(t *testing.T) {
 	t.Parallel()
-	s := startSystem(t, func(o *options) {
+	s := startSystem(t, func(o *node.Options) {
 		o.HTTP.Login, o.HTTP.Proxy = configs.LoginRequired, &configs.HTTPProxy{From: []string{"127.0.0.1"}}
 	})
-	guest := userAt(t, s.httpAddr.String())
+	guest := userAt(t, s.HTTPAddr.String())
 	wantPage := func(closed bool) {
 		t.Helper()
 		guest.expect(401, "GET /v1/status")

@@ -15,13 +15,8 @@
 // # Main files
 //
 //	run.go, dev*.go, recover.go   the three commands
-//	node.go                       the order in which the components start; read it first
-//	stop.go, teardown.go          the shutdown and its timeouts
-//	smpp.go, api.go, callback.go  the listeners for ESMEs, HTTP clients and providers
-//	admin*.go                     the admin listener; its handlers are in internal/admin
-//	senders.go                    the client for each kind of route
-//	cluster*.go, await.go         Raft and membership
-//	policy*.go                    loading and changing the policy
+//	internal/node                 the node that run and dev start; read it first
+//	internal/nodetest             the tests of whole nodes
 package main
 
 import (
@@ -34,13 +29,14 @@ import (
 	"syscall"
 
 	"github.com/spf13/cobra"
-	_ "golang.org/x/crypto/x509roots/fallback" // for a system without root certificates, such as the image
+	_ "golang.org/x/crypto/x509roots/fallback"
 
 	"smppbridge/bridge"
 	"smppbridge/cluster"
 	"smppbridge/cmd/internal/buildinfo"
 	"smppbridge/cmd/internal/terminal"
 	"smppbridge/cmd/manual"
+	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/cmd/smppbridged/internal/service"
 	"smppbridge/store"
 )
@@ -84,7 +80,7 @@ func exitCode(err error) int {
 	if errors.As(err, new(usageError)) || errors.Is(err, cluster.ErrOtherNode) {
 		return exitUsage
 	}
-	for _, data := range []error{bridge.ErrSucceeded, store.ErrDiverged, store.ErrVersion, cluster.ErrLogLost, cluster.ErrRemoved, errBadData} {
+	for _, data := range []error{bridge.ErrSucceeded, store.ErrDiverged, store.ErrVersion, cluster.ErrLogLost, cluster.ErrRemoved, node.ErrBadData} {
 		if errors.Is(err, data) {
 			return exitData
 		}

@@ -6,13 +6,14 @@ import (
 	"strings"
 	"testing"
 
+	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/smpp"
 )
 
 func TestMessageLogWithoutAJournal(t *testing.T) {
 	dir := t.TempDir()
 	t.Setenv("LOGS_DIRECTORY", dir)
-	s := startSystem(t, func(o *options) { o.Journal.Enabled = false })
+	s := startSystem(t, func(o *node.Options) { o.Journal.Enabled = false })
 	send := func(phone string) string {
 		c := s.bind("test", smpp.Transceiver)
 		id := c.mustSubmit(phone, "private")

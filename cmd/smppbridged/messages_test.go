@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/smpp"
 	"smppbridge/store"
 	"smppbridge/store/journal"
@@ -19,7 +20,7 @@ import (
 func searchMessages[T any](s *system, verb, body string) (v T) {
 	s.t.Helper()
 	s.eventually("a response that reports no gap in the journal", func() bool {
-		code, answer := request(s.t, http.MethodPost, "http://"+s.httpAddr.String()+"/v1/messages/"+verb, body)
+		code, answer := request(s.t, http.MethodPost, "http://"+s.HTTPAddr.String()+"/v1/messages/"+verb, body)
 		if code != http.StatusOK || json.Unmarshal([]byte(answer), &v) != nil {
 			s.t.Fatalf("%s: response = %d %s, want 200 and JSON", verb, code, answer)
 		}
@@ -45,15 +46,15 @@ func awaitSteps(s *system, id, steps string) (m adminapi.Message) {
 
 func TestMessageIsFoundAfterItsPurge(t *testing.T) {
 	t.Parallel()
-	s := startSystem(t, func(o *options) { o.Paused = true })
+	s := startSystem(t, func(o *node.Options) { o.Paused = true })
 	c := s.bind("test", smpp.Transceiver)
 	id := c.mustSubmit(phone, "private")
 	want(t, "progress", awaitSteps(s, id, "accepted").Progress, "waiting")
-	s.bridge.Resume()
+	s.Bridge.Resume()
 	c.receipt(id)
 	kept := awaitSteps(s, id, "accepted call answer ended receipt")
 	want(t, "progress", kept.Progress, "delivered")
-	if _, err := s.cluster.Propose(t.Context(), &store.Purge{Before: time.Now().Add(time.Hour).UnixMilli(), Limit: 100}); err != nil {
+	if _, err := s.Cluster.Propose(t.Context(), &store.Purge{Before: time.Now().Add(time.Hour).UnixMilli(), Limit: 100}); err != nil {
 		t.Fatal(err)
 	}
 	purged := awaitSteps(s, id, "accepted call answer ended receipt")
@@ -70,20 +71,20 @@ func TestMessageIsFoundAfterItsPurge(t *testing.T) {
 		want(t, "delivered messages", searchMessages[journal.Counts](s, "count", body).Total.Delivered, int64(1))
 	}
 	for _, body := range []string{``, `{"acount":"test"}`, `{"state":"lost"}`, `{"since":"today"}`} {
-		code, _ := request(t, http.MethodPost, "http://"+s.httpAddr.String()+"/v1/messages/find", body)
+		code, _ := request(t, http.MethodPost, "http://"+s.HTTPAddr.String()+"/v1/messages/find", body)
 		want(t, "status for "+body, code, http.StatusBadRequest)
 	}
 }
 
 func TestMessageRoutesWithoutAJournal(t *testing.T) {
 	t.Parallel()
-	s := startSystem(t, func(o *options) { o.Paused, o.Journal.Enabled = true, false })
+	s := startSystem(t, func(o *node.Options) { o.Paused, o.Journal.Enabled = true, false })
 	id := s.bind("test", smpp.Transceiver).mustSubmit(phone, "private")
 	if m := decoded[adminapi.Message](s, "/v1/messages/"+id); m.Progress != "waiting" || len(m.Missing) != 1 {
 		t.Errorf("message = %+v, want the progress \"waiting\" and one gap in the journal", m)
 	}
 	for _, verb := range []string{"find", "count"} {
-		code, _ := request(t, http.MethodPost, "http://"+s.httpAddr.String()+"/v1/messages/"+verb, "{}")
+		code, _ := request(t, http.MethodPost, "http://"+s.HTTPAddr.String()+"/v1/messages/"+verb, "{}")
 		want(t, "status of "+verb, code, http.StatusConflict)
 	}
 }

@@ -24,7 +24,7 @@ func TestMetrics(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
 	s.hostileTraffic(1)
-	problems, err := testutil.GatherAndLint(s.registry)
+	problems, err := testutil.GatherAndLint(s.Registry)
 	if err != nil || len(problems) > 0 {
 		t.Errorf("metric lint problems = %v, error = %v; want none", problems, err)
 	}
@@ -89,7 +89,7 @@ var bucketBound = regexp.MustCompile(`(_bucket\{.*)le="[^"]*"`)
 // the callback port. Each n produces different input.
 func (s *system) hostileTraffic(n int) {
 	s.t.Helper()
-	stranger := smpptest.Dial(s.t, s.smppAddr.String())
+	stranger := smpptest.Dial(s.t, s.SMPPAddr.String())
 	want(s.t, "bind status", stranger.Bind(smpp.Transceiver, fmt.Sprint("hostile-", n), fmt.Sprint("no-", n)), smpp.StatusInvSysID)
 	stranger.Close()
 	c := s.bind("test", smpp.Transceiver)
@@ -114,7 +114,7 @@ func (s *system) hostileTraffic(n int) {
 			break
 		}
 	}
-	s.eventually("the receipt has left the outbox", func() bool { return s.state(last) == store.StateFinal && s.store.Figures().Outbox == 0 })
+	s.eventually("the receipt has left the outbox", func() bool { return s.state(last) == store.StateFinal && s.Store.Figures().Outbox == 0 })
 }
 
 // series lists the series of /metrics, without their values.

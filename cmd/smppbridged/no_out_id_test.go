@@ -32,12 +32,12 @@ func TestNothingIsDoubledWithoutOutIDs(t *testing.T) {
 	want(t, "state after a lost answer", client.receipt(client.mustSubmit("8613900000001", "private")).State, smpp.StateUnknown)
 	want(t, "state after a lost request", client.receipt(client.mustSubmit("8613900000002", "private")).State, smpp.StateDelivered)
 
-	s.bridge.Pause()
+	s.Bridge.Pause()
 	var ids []string
 	for i := 50; i < 58; i++ {
 		ids = append(ids, client.mustSubmit(fmt.Sprintf("86139%08d", i), "private"))
 	}
-	s.bridge.Resume()
+	s.Bridge.Resume()
 	for _, id := range ids[:7] {
 		if state := client.receipt(id).State; state != smpp.StateUnknown && state != smpp.StateDelivered {
 			t.Errorf("a sent member of the refused batch has the state %v", state)

@@ -19,6 +19,7 @@ import (
 	"github.com/coreos/go-oidc/v3/oidc/oidctest"
 	"golang.org/x/oauth2"
 
+	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/configs"
 )
 
@@ -74,8 +75,10 @@ func TestOpenIDConnect(t *testing.T) {
 	t.Parallel()
 	var up atomic.Bool
 	cfg := startIssuer(t, &up)
-	configure := func(o *options) { o.HTTP.OIDC, o.HTTP.Proxy = cfg, &configs.HTTPProxy{From: []string{"127.0.0.1"}} }
-	first, second := userAt(t, startSystem(t, configure).httpAddr.String()), userAt(t, startSystem(t, configure).httpAddr.String())
+	configure := func(o *node.Options) {
+		o.HTTP.OIDC, o.HTTP.Proxy = cfg, &configs.HTTPProxy{From: []string{"127.0.0.1"}}
+	}
+	first, second := userAt(t, startSystem(t, configure).HTTPAddr.String()), userAt(t, startSystem(t, configure).HTTPAddr.String())
 	first.expect(502, "GET /login/oidc")
 	up.Store(true)
 	proxy := first.with("X-Forwarded-For", "192.0.2.7")

@@ -8,6 +8,7 @@ import (
 	"sync"
 	"testing"
 
+	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/smpp"
 	"smppbridge/store"
 )
@@ -38,7 +39,7 @@ func stopAll(nodes []*system) {
 func TestOldStateSendsNothingTwice(t *testing.T) {
 	t.Parallel()
 	one := func(t *testing.T) []*system {
-		return []*system{startSystem(t, withoutBatching, func(o *options) { o.HTTP.Listen = freeAddr(t) })}
+		return []*system{startSystem(t, withoutBatching, func(o *node.Options) { o.HTTP.Listen = freeAddr(t) })}
 	}
 	t.Run("one node", func(t *testing.T) { testOldState(t, one(t), func() {}) })
 	t.Run("three nodes", func(t *testing.T) { testOldState(t, startThree(t, withoutBatching).nodes[:], func() {}) })
@@ -54,7 +55,7 @@ func TestOldStateSendsNothingTwice(t *testing.T) {
 func testOldState(t *testing.T, nodes []*system, beforeStart func()) {
 	const waiting = 40
 	s := nodes[0]
-	s.eventually("the cluster has switched to the newest version", func() bool { return s.store.ClusterVersion() == store.Version })
+	s.eventually("the cluster has switched to the newest version", func() bool { return s.Store.ClusterVersion() == store.Version })
 	s.eventually("all nodes are paused", func() bool { code, _ := s.ask(http.MethodPost, "/v1/pause", ""); return code == http.StatusOK })
 	c := s.bind("test", smpp.Transmitter)
 	var ids, copies []string

@@ -12,6 +12,7 @@ import (
 	"sync"
 	"testing"
 
+	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/smpp"
 	"smppbridge/store"
 )
@@ -57,10 +58,10 @@ func (o *otlpReceiver) tree(trace, parent string) string {
 	return strings.Join(names, " ")
 }
 
-func withTraces(t *testing.T, collector http.Handler, percent string) func(*options) {
+func withTraces(t *testing.T, collector http.Handler, percent string) func(*node.Options) {
 	server := httptest.NewServer(collector)
 	t.Cleanup(server.Close)
-	return func(o *options) {
+	return func(o *node.Options) {
 		o.Traces.Endpoint = server.URL + "/v1/traces"
 		o.Policy = append(o.Policy, "\ntraces: {client_rate: 100, percent: "+percent+"}\n"...)
 	}
@@ -78,7 +79,7 @@ func TestSpansOnThreeNodes(t *testing.T) {
 	var o otlpReceiver
 	f := startThree(t, devAccounts(t), withTraces(t, &o, "0"))
 	leader, follower := f.leader()
-	follower.eventually("the cluster version is raised", func() bool { return follower.store.ClusterVersion() == store.Version })
+	follower.eventually("the cluster version is raised", func() bool { return follower.Store.ClusterVersion() == store.Version })
 	c, app := follower.bind("test", smpp.Transceiver), newApplication(follower, "test")
 
 	receipt := c.receipt(c.mustSubmit("13900000001", "private", tlv(traceparent("1"))))
@@ -115,7 +116,7 @@ func TestSpansOnThreeNodes(t *testing.T) {
 func TestSpansWithoutContextOrJournal(t *testing.T) {
 	t.Parallel()
 	var o otlpReceiver
-	f := startThree(t, withTraces(t, &o, "100"), func(o *options) { o.Journal.Enabled = false })
+	f := startThree(t, withTraces(t, &o, "100"), func(o *node.Options) { o.Journal.Enabled = false })
 	_, follower := f.leader()
 	c := follower.bind("test", smpp.Transceiver)
 	c.receipt(c.mustSubmit(phone, "private"))

@@ -13,6 +13,7 @@ import (
 	"smppbridge/bridge/aliyun"
 	"smppbridge/bridge/aliyun/aliyunsim"
 	"smppbridge/bridge/dispatch"
+	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/smpp"
 )
 
@@ -70,7 +71,7 @@ func startFailover(t *testing.T, inactive bool) *failover {
 	if inactive { // No call hangs then, and a slow answer must not make a message uncertain.
 		timeout = 20 * time.Second
 	}
-	r.system = newSystem(t, sim, "", func(o *options) {
+	r.system = newSystem(t, sim, "", func(o *node.Options) {
 		o.Credentials["second"] = key
 		o.Policy = r.policy(o.Policy, timeout)
 	})
@@ -96,7 +97,7 @@ func (r *failover) policy(doc []byte, timeout time.Duration) []byte {
 // routes returns the status of each route.
 func (r *failover) routes() []dispatch.RouteStatus {
 	r.t.Helper()
-	list, ok := r.bridge.Routes()
+	list, ok := r.Bridge.Routes()
 	if !ok {
 		r.t.Fatal("the node is not the leader")
 	}

@@ -10,6 +10,7 @@ import (
 
 	"smppbridge/bridge/aliyun/aliyunsim"
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/configs"
 	"smppbridge/smpp"
 	"smppbridge/store"
@@ -60,7 +61,7 @@ func TestEveryOutcome(t *testing.T) {
 
 func runOutcomeCases(t *testing.T, cases []apiCase) {
 	sim, addr := newSimulator(t)
-	s := newSystem(t, sim, addr, func(o *options) {
+	s := newSystem(t, sim, addr, func(o *node.Options) {
 		o.Policy = outcomePolicy(t, addr, cases)
 		// A client reads only in its turn. After a timeout, its receipt would return to the outbox.
 		o.SMPP.ResponseTimeout = configs.Duration(time.Hour)
@@ -98,7 +99,7 @@ func runOutcomeCases(t *testing.T, cases []apiCase) {
 	}
 	// Check that the refused messages got no receipts. The test clients read only the expected
 	// receipts. An extra receipt would therefore stay in the node's queue, the outbox.
-	s.eventually("the outbox is empty", func() bool { return s.store.Figures().Outbox == 0 })
+	s.eventually("the outbox is empty", func() bool { return s.Store.Figures().Outbox == 0 })
 	if sum := s.sim.Summary(); sum.Extra != 0 || sum.RepeatedOutIDs != 0 {
 		t.Errorf("duplicate SMS = %d, repeated OutIds = %d; want 0 and 0", sum.Extra, sum.RepeatedOutIDs)
 	}
@@ -213,7 +214,7 @@ func (w *outcomeRun) check(t *testing.T, s *system) {
 
 	want(t, "command_status", w.status, w.wantStatus())
 	if w.treatment != treatUncertain && w.treatment != treatSent {
-		want(t, "command_status that the receipt error maps to", smpp.Status(s.sender.Outcomes().StatusOfErr(w.err)), w.stat)
+		want(t, "command_status that the receipt error maps to", smpp.Status(s.Sender.Outcomes().StatusOfErr(w.err)), w.stat)
 	}
 	sent = 0
 	if w.treatment == treatSent {
@@ -255,7 +256,7 @@ func (w *outcomeRun) wantStored() (state smpp.MessageState, err string, sent int
 // /v1/outcomes lists these mappings.
 func TestOutcomesInForce(t *testing.T) {
 	t.Parallel()
-	s := startSystem(t, func(o *options) {
+	s := startSystem(t, func(o *node.Options) {
 		o.Policy = append(o.Policy, `
 outcomes:
   isv.BLACK_KEY_CONTROL_LIMIT: {stat: UNDELIV, err: "0B1"}
@@ -295,7 +296,7 @@ func TestOutcomeStatusesAreTheStandards(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		table, err := outcomeTable(p)
+		table, err := node.OutcomeTable(p)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -22,6 +22,7 @@ import (
 	"smppbridge/cluster/gather"
 	"smppbridge/cmd/internal/daemontest"
 	"smppbridge/cmd/internal/policytext"
+	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/store/journal/refused"
 )
 
@@ -168,7 +169,7 @@ func startBenchDaemon(b *testing.B, program, id, records string, accounts int) *
 		benchMust(b, os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600))
 	}
 	if records != "" {
-		benchMust(b, os.CopyFS(filepath.Join(dir, "data", journalName), os.DirFS(records)))
+		benchMust(b, os.CopyFS(filepath.Join(dir, "data", node.JournalName), os.DirFS(records)))
 	}
 	cmd := exec.Command(program, "run", "--config", filepath.Join(dir, "node.yaml"))
 	var log daemontest.Log

@@ -7,13 +7,14 @@ import (
 	"testing"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/smpp"
 	"smppbridge/store"
 )
 
 func (s *system) awaitNewestVersion() {
 	s.t.Helper()
-	s.eventually("the cluster has the newest version", func() bool { return s.store.ClusterVersion() == store.Version })
+	s.eventually("the cluster has the newest version", func() bool { return s.Store.ClusterVersion() == store.Version })
 }
 
 // storePause pauses all sending. On a busy machine, a commit or a member can be late.
@@ -27,7 +28,7 @@ func (s *system) storePause(query string) {
 
 func TestPauseOfAllSurvivesARestart(t *testing.T) {
 	t.Parallel()
-	s := startSystem(t, func(o *options) { o.HTTP.Listen = freeAddr(t) })
+	s := startSystem(t, func(o *node.Options) { o.HTTP.Listen = freeAddr(t) })
 	s.storePause("?by=ops&reason=" + url.QueryEscape("leak"+strings.Repeat("长", 100)))
 	rootOf(s).expect(200, `POST /v1/brakes {"kind":"account","name":"otp"}`)
 	rootOf(s).expect(400, `POST /v1/brakes {"kind":"all"}`)
@@ -63,7 +64,7 @@ func TestPauseOfAllSurvivesARestart(t *testing.T) {
 
 func TestPauseOfAllIsNotStoredForOlderMembers(t *testing.T) {
 	t.Parallel()
-	s := startSystem(t, func(o *options) { o.Cluster.HoldVersion = true })
+	s := startSystem(t, func(o *node.Options) { o.Cluster.HoldVersion = true })
 	for _, path := range []string{"/v1/pause", "/v1/resume"} {
 		var got adminapi.Paused
 		s.mustRequest(http.MethodPost, path, "", http.StatusOK, &got)
@@ -75,11 +76,11 @@ func TestPauseOfAllIsNotStoredForOlderMembers(t *testing.T) {
 
 func TestPausedStartIsNotStored(t *testing.T) {
 	t.Parallel()
-	s := startSystem(t, func(o *options) { o.Paused = true })
+	s := startSystem(t, func(o *node.Options) { o.Paused = true })
 	s.awaitNewestVersion()
 	s.opts.Paused = false
 	s.restart()
-	want(t, "paused", s.bridge.Paused(), false)
+	want(t, "paused", s.Bridge.Paused(), false)
 }
 
 func TestPauseOfAllWithMissingMembers(t *testing.T) {
@@ -89,7 +90,7 @@ func TestPauseOfAllWithMissingMembers(t *testing.T) {
 	a.awaitNewestVersion()
 	withoutMajority := func(path string) {
 		stopAll(others)
-		a.eventually("the leadership has ended", func() bool { return !a.cluster.IsLeader() })
+		a.eventually("the leadership has ended", func() bool { return !a.Cluster.IsLeader() })
 		var got adminapi.Paused
 		a.mustRequest(http.MethodPost, path, "", http.StatusBadGateway, &got)
 		if !got.Paused || got.Stored || got.StoreError == "" {
@@ -98,7 +99,7 @@ func TestPauseOfAllWithMissingMembers(t *testing.T) {
 		startAll(t, others)
 		for _, s := range others {
 			s.sync()
-			want(t, "a restarted node is paused after "+path, s.bridge.Paused(), true)
+			want(t, "a restarted node is paused after "+path, s.Bridge.Paused(), true)
 		}
 	}
 	withoutMajority("/v1/pause")
@@ -111,11 +112,11 @@ func TestPauseOfAllWithMissingMembers(t *testing.T) {
 	id := a.bind("test", smpp.Transmitter).mustSubmit(phone, "private")
 	f.handOverTo(others[0])
 	want(t, "SMS during the pause", f.smsCount(), 0)
-	_, err := a.bridge.ReleaseBrake(t.Context(), adminapi.PauseKindAll, "")
+	_, err := a.Bridge.ReleaseBrake(t.Context(), adminapi.PauseKindAll, "")
 	want(t, "error", err, nil)
 	for _, s := range f.nodes {
 		s.sync()
-		want(t, s.opts.NodeID+" is paused", s.bridge.Paused(), false)
+		want(t, s.opts.NodeID+" is paused", s.Bridge.Paused(), false)
 	}
 	want(t, "receipt state", a.bind("test", smpp.Receiver).receipt(id).State, smpp.StateDelivered)
 }

@@ -11,6 +11,7 @@ import (
 	"smppbridge/bridge"
 	"smppbridge/bridge/aliyun/aliyunsim"
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/smpp"
 	"smppbridge/store"
 )
@@ -18,7 +19,7 @@ import (
 // mustRequest sends a request to the admin listener, checks the status and decodes the response.
 func (s *system) mustRequest(method, path, body string, want int, into any) {
 	s.t.Helper()
-	code, text := request(s.t, method, "http://"+s.httpAddr.String()+path, body)
+	code, text := request(s.t, method, "http://"+s.HTTPAddr.String()+path, body)
 	if code != want {
 		s.t.Fatalf("%s %s: response = %d %s, want status %d", method, path, code, text, want)
 	}
@@ -110,7 +111,7 @@ func TestPauseOnThreeNodes(t *testing.T) {
 	t.Parallel()
 	f := startThree(t)
 	for _, s := range f.nodes { // A new cluster begins in an old compatibility mode (cluster version), which does not support pauses. Wait until the leader has raised the version.
-		s.eventually("the cluster version is raised", func() bool { return s.store.ClusterVersion() >= store.Version })
+		s.eventually("the cluster version is raised", func() bool { return s.Store.ClusterVersion() >= store.Version })
 	}
 	refuses := func(c *client) bool {
 		st, _ := c.submit(phone, "private")
@@ -150,7 +151,7 @@ func (f *testCluster) smsCount() int { return f.nodes[0].smsCount(phone) }
 // that follows immediately must still find the message.
 func TestCancelFindsJustAcceptedMessage(t *testing.T) {
 	t.Parallel()
-	s := startSystem(t, func(o *options) { o.Paused = true })
+	s := startSystem(t, func(o *node.Options) { o.Paused = true })
 	c := s.bind("test", smpp.Transmitter)
 	for i := range 20 {
 		c.mustSubmit(fmt.Sprint(13900000100+i), "private")

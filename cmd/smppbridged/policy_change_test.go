@@ -16,6 +16,7 @@ import (
 
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/smppbridged/internal/access"
+	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/configs"
 	"smppbridge/smpp"
 	"smppbridge/store"
@@ -27,9 +28,11 @@ var policyRate = flag.Int("policy-rate", 120, "messages per second in TestPolicy
 // refused, and no session may be closed.
 func TestPolicyChangesUnderLoad(t *testing.T) {
 	const sessions, window, changes = 60, 10, 6
-	f := startThree(t, func(o *options) { o.Policy = []byte(strings.Replace(string(o.Policy), "binds: 5", "binds: 60", 1)) })
+	f := startThree(t, func(o *node.Options) {
+		o.Policy = []byte(strings.Replace(string(o.Policy), "binds: 5", "binds: 60", 1))
+	})
 	f.leader()
-	original := string(f.nodes[0].store.Policy().Doc)
+	original := string(f.nodes[0].Store.Policy().Doc)
 	var clients []*client
 	for i := range sessions {
 		clients = append(clients, f.nodes[i%3].bind("test", smpp.Transmitter))
@@ -61,7 +64,7 @@ func TestPolicyChangesUnderLoad(t *testing.T) {
 		}
 		change, _ := postPolicy(s, req, http.StatusOK)
 		want(t, "policy version", change.Version, uint64(i+2))
-		want(t, "the original document is in force", string(s.store.Policy().Doc) == original, i%2 == 1)
+		want(t, "the original document is in force", string(s.Store.Policy().Doc) == original, i%2 == 1)
 		goal := accepted.Load() + int64(*policyRate/2)
 		s.eventually("more accepted messages", func() bool { return accepted.Load() >= goal })
 	}
@@ -101,14 +104,14 @@ func TestRollbackRestoresStoredBytes(t *testing.T) {
 	}
 	docs := []string{text, string(utf16)}
 	for i, doc := range docs {
-		if _, err := s.cluster.Propose(t.Context(), &store.PutPolicy{Base: uint64(i + 1), Doc: []byte(doc), Author: "n1"}); err != nil {
+		if _, err := s.Cluster.Propose(t.Context(), &store.PutPolicy{Base: uint64(i + 1), Doc: []byte(doc), Author: "n1"}); err != nil {
 			t.Fatal(err)
 		}
 	}
 	for i, doc := range docs {
 		_, body := postPolicy(s, adminapi.PolicyRequest{Version: uint64(i + 2)}, http.StatusOK)
 		want(t, "warning about octal numbers", strings.Contains(body, "octal"), true)
-		want(t, "restored document", string(s.store.Policy().Doc), doc)
+		want(t, "restored document", string(s.Store.Policy().Doc), doc)
 	}
 	_, body := postPolicy(s, adminapi.PolicyRequest{Version: 1}, http.StatusOK)
 	want(t, "warning for a policy without leading zeros", strings.Contains(body, "octal"), false)
@@ -130,7 +133,7 @@ func TestPolicyChangeProtectsWaitingMessages(t *testing.T) {
 	// allows the change, because the template itself still exists.
 	postPolicy(s, edit("[SMS_100000001]", "[SMS_100000003]"), http.StatusOK)
 	// This change removes the template, and leaves the accounts as they are.
-	noTemplate := strings.Replace(string(s.store.Policy().Doc), "SMS_100000001", "SMS_100000002", 1)
+	noTemplate := strings.Replace(string(s.Store.Policy().Doc), "SMS_100000001", "SMS_100000002", 1)
 	postPolicy(s, adminapi.PolicyRequest{Document: noTemplate}, http.StatusConflict)
 	noAccount := edit("system_id: otp", "system_id: other")
 	for _, req := range []adminapi.PolicyRequest{noAccount, edit("SMS_100000001", "SMS_100000002")} {
@@ -153,16 +156,16 @@ func TestPolicyDestinationsNeedAdmin(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
 	ctx := access.WithCaller(t.Context(), access.Caller{Name: "duty1", Role: adminapi.Operate})
-	_, err := s.policies.Apply(ctx, adminapi.PolicyRequest{Document: string(s.opts.Policy) + "# new\n", Reason: strings.Repeat("x", 1000)})
+	_, err := s.Policies.Apply(ctx, adminapi.PolicyRequest{Document: string(s.opts.Policy) + "# new\n", Reason: strings.Repeat("x", 1000)})
 	want(t, "error of a change with the longest reason", err, nil)
-	want(t, "author", s.store.Policy().Author, "user/duty1")
+	want(t, "author", s.Store.Policy().Author, "user/duty1")
 
 	// Removing the account, also by a rollback, would be the first of two steps that drop its webhook.
 	hooked := strings.Replace(string(s.opts.Policy), "accounts:\n", fmt.Sprintf("accounts:\n  - {system_id: hooked, password_hash: %q, %s}\n",
-		s.policyInUse.Load().Accounts[0].PasswordHash, `webhook: "https://127.0.0.1/sms", bind: {types: [http]}`), 1)
+		s.PolicyInUse.Load().Accounts[0].PasswordHash, `webhook: "https://127.0.0.1/sms", bind: {types: [http]}`), 1)
 	postPolicy(s, adminapi.PolicyRequest{Document: hooked}, http.StatusOK)
 	for _, req := range []adminapi.PolicyRequest{{Document: string(s.opts.Policy)}, {Version: 1}} {
-		_, err := s.policies.Apply(ctx, req)
+		_, err := s.Policies.Apply(ctx, req)
 		want(t, "status of removing an account with a webhook", adminapi.StatusOf(err), http.StatusForbidden)
 	}
 }
@@ -175,7 +178,7 @@ func TestPolicyNeedsCredentialsOnAllNodes(t *testing.T) {
 	s.opts.Node.Credentials["second"] = s.opts.Node.Credentials["default"]
 	s.restart()
 	f.leader()
-	doc := strings.Replace(string(s.store.Policy().Doc), "plain: true", "plain: true, credentials: second", 1)
+	doc := strings.Replace(string(s.Store.Policy().Doc), "plain: true", "plain: true, credentials: second", 1)
 	_, body := postPolicy(s, adminapi.PolicyRequest{Document: doc}, http.StatusBadRequest)
 	want(t, "this response names a node without the credentials: "+body, strings.Contains(body, "node "+f.nodes[1].opts.NodeID) || strings.Contains(body, "node "+f.nodes[2].opts.NodeID), true)
 	f.nodes[2].stop()
@@ -187,21 +190,21 @@ func TestPolicyNeedsCredentialsOnAllNodes(t *testing.T) {
 // During an upgrade, a new key needs the word of every node, because an older one cannot read it.
 func TestNewPolicyKeyNeedsAllNodes(t *testing.T) {
 	t.Parallel()
-	f := startThree(t, func(o *options) { o.Cluster.HoldVersion = o.NodeID == "n1" })
+	f := startThree(t, func(o *node.Options) { o.Cluster.HoldVersion = o.NodeID == "n1" })
 	away, s := f.nodes[0], f.nodes[1]
-	old := string(s.store.Policy().Doc)
+	old := string(s.Store.Policy().Doc)
 	doc := strings.Replace(old, "plain: true", "plain: true, client: sdk", 1)
 	_, body := postPolicy(s, adminapi.PolicyRequest{Document: doc, DryRun: true}, http.StatusBadRequest)
 	want(t, "this response names the node that holds the version: "+body, strings.Contains(body, "n1 holds"), true)
 	away.stop()
-	s.eventually("another leader", func() bool { return s.cluster.IsLeader() || f.nodes[2].cluster.IsLeader() })
+	s.eventually("another leader", func() bool { return s.Cluster.IsLeader() || f.nodes[2].Cluster.IsLeader() })
 	_, body = postPolicy(s, adminapi.PolicyRequest{Document: doc, DryRun: true}, http.StatusBadRequest)
 	want(t, "this response names the node and the key: "+body, strings.Contains(body, away.opts.NodeID+" may not know the key client"), true)
 	postPolicy(s, adminapi.PolicyRequest{Document: old + "# no new key\n", DryRun: true}, http.StatusOK)
 
 	followed := configs.NodePolicy{File: filepath.Join(t.TempDir(), "policy.yaml"), Follow: true}
 	want(t, "WriteFile error", os.WriteFile(followed.File, []byte(doc), 0o600), nil)
-	said := fmt.Sprint(s.policyFile.Reload(t.Context(), followed))
+	said := fmt.Sprint(s.PolicyFile.Reload(t.Context(), followed))
 	want(t, "the refusal of a file names the node and the key: "+said, strings.Contains(said, away.opts.NodeID+" may not know the key client"), true)
 
 	changed, _ := postPolicy(s, adminapi.PolicyRequest{Document: old + "# no new key\n"}, http.StatusOK)

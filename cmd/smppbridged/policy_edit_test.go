@@ -11,6 +11,7 @@ import (
 	"smppbridge/bridge/accountkey"
 	"smppbridge/bridge/ref"
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/smpp"
 	"smppbridge/smpp/smpptest"
 	"smppbridge/store"
@@ -20,8 +21,8 @@ var anyHash = regexp.MustCompile(`\$argon2[^"]*`)
 
 // lastChange returns the lines that the newest policy version has removed and added.
 func (s *system) lastChange() string {
-	cur := s.store.Policy()
-	before, _ := s.store.PolicyVersion(cur.Version - 1)
+	cur := s.Store.Policy()
+	before, _ := s.Store.PolicyVersion(cur.Version - 1)
 	var lines []string
 	only := func(sign string, a, b []byte) {
 		for line := range bytes.Lines(a) {
@@ -43,9 +44,9 @@ func TestAccountIsAddedAndChanged(t *testing.T) {
 	s := startSystem(t)
 	root := rootOf(s)
 	root.add("a", "admin", true)
-	operator := userAt(t, s.httpAddr.String()).as(root.add("o", "operate", true))
+	operator := userAt(t, s.HTTPAddr.String()).as(root.add("o", "operate", true))
 	binds := func(password string) bool {
-		return smpptest.Dial(t, s.smppAddr.String()).Bind(smpp.Transmitter, "crm", password) == smpp.StatusOK
+		return smpptest.Dial(t, s.SMPPAddr.String()).Bind(smpp.Transmitter, "crm", password) == smpp.StatusOK
 	}
 
 	first := operator.expect(200, `POST /v1/accounts {"account":"crm","settings":{"rate":"０５０","bind.from":"127.0.0.1， ::1"}}`).field("password")
@@ -74,9 +75,9 @@ func TestAccountIsAddedAndChanged(t *testing.T) {
 	const webhook = `POST /v1/accounts/crm/settings {"settings":{"webhook":"http://127.0.0.1:1/url-token","bind.types":"http"}}`
 	operator.expect(403, webhook, `POST /v1/accounts {"account":"901234","protocol":"cmpp"}`, `POST /v1/accounts/otp/settings {"settings":{"protocol":"cmpp"}}`)
 	root.expect(200, webhook, `POST /v1/accounts {"account":"901234","protocol":"cmpp","secret":"old-secret"}`)
-	want(t, "CMPP secrets", string(accountkey.CMPPSecrets(s.store, "901234", s.cluster.Now())[0]), "old-secret")
+	want(t, "CMPP secrets", string(accountkey.CMPPSecrets(s.Store, "901234", s.Cluster.Now())[0]), "old-secret")
 
-	version := s.store.Policy().Version
+	version := s.Store.Policy().Version
 	for body, cause := range map[string]string{
 		`{"account":"crm"}`:                                "account_exists",
 		`{"account":"a: b\n- c"}`:                          "invalid",
@@ -91,7 +92,7 @@ func TestAccountIsAddedAndChanged(t *testing.T) {
 	} {
 		want(t, "cause for "+body, operator.try("POST /v1/accounts "+body).field("cause"), cause)
 	}
-	want(t, "version after refusals", s.store.Policy().Version, version)
+	want(t, "version after refusals", s.Store.Policy().Version, version)
 	records := root.expect(200, "GET /v1/audit").body + root.expect(200, "GET /v1/policy/history").body + s.logs.String()
 	for text, wanted := range map[string]bool{first: false, second: false, "url-token": false, "old-secret": false, "typed1": false, "daily_quota:1,000": true, "account add crm": true} {
 		want(t, "the audit log, the history or the log has "+text, strings.Contains(records, text), wanted)
@@ -103,7 +104,7 @@ func TestEditedDocumentIsCheckedLikeAWholeOne(t *testing.T) {
 	s := startSystem(t)
 	root := rootOf(s)
 	root.add("a", "admin", true)
-	operator := userAt(t, s.httpAddr.String()).as(root.add("o", "operate", true))
+	operator := userAt(t, s.HTTPAddr.String()).as(root.add("o", "operate", true))
 	edit := func(old, next string) string {
 		document := strings.Replace(string(s.opts.Policy), old, next, 1)
 		return fmt.Sprintf(`POST /v1/policy/edit {"document":%q,"reason":"why","base":1}`, document)
@@ -132,7 +133,7 @@ func TestEditsLeaveATrialAndAnOldDocumentAlone(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
 	const edit = `POST /v1/accounts {"account":"crm"}`
-	if _, err := s.policies.Apply(t.Context(), trialRequest(s)); err != nil {
+	if _, err := s.Policies.Apply(t.Context(), trialRequest(s)); err != nil {
 		t.Fatal(err)
 	}
 	want(t, "cause", rootOf(s).expect(409, edit).field("cause"), "trial")
@@ -140,7 +141,7 @@ func TestEditsLeaveATrialAndAnOldDocumentAlone(t *testing.T) {
 	want(t, "cause", rootOf(s).expect(409, fmt.Sprintf(clientEdit, `,"base":2`)).field("cause"), "trial")
 	rootOf(s).expect(400, fmt.Sprintf(clientEdit, ""))
 	octal := bytes.Replace(s.opts.Policy, []byte("daily_quota: 4"), []byte("daily_quota: 0200"), 1)
-	if err := s.commitPolicy(t.Context(), &store.PutPolicy{Base: 2, Doc: octal}); err != nil {
+	if err := s.PolicyFile.Commit(t.Context(), &store.PutPolicy{Base: 2, Doc: octal}); err != nil {
 		t.Fatal(err)
 	}
 	want(t, "cause", rootOf(s).expect(409, edit).field("cause"), "old_document")
@@ -148,7 +149,7 @@ func TestEditsLeaveATrialAndAnOldDocumentAlone(t *testing.T) {
 
 func TestApprovedTemplateIsAdded(t *testing.T) {
 	t.Parallel()
-	s := startSystem(t, func(o *options) {
+	s := startSystem(t, func(o *node.Options) {
 		o.Policy = bytes.Replace(o.Policy, []byte("plain: true"), []byte("plain: true, templates: [SMS_100000001, SMS_100000003]"), 1)
 		o.Policy = bytes.ReplaceAll(o.Policy, []byte("\n"), []byte(" # c\r\n"))
 		o.Node.Policy.Follow, o.Node.Policy.File = true, "/etc/policy.yaml"
@@ -177,7 +178,7 @@ func TestTestMessageIsSentOnceWithoutAReceipt(t *testing.T) {
 	s.eventually("the journal shows the ref of a test", func() bool { return ref.IsTest(root.try("GET /v1/messages/" + id).field("ref")) })
 	root.expect(400, test("test", "139 1234 5678"), test("test", "a\nb"))
 	want(t, "SMS", s.smsCount(phone), 1)
-	want(t, "events for the webhook", store.OutboxSize(s.store, "test"), 0)
+	want(t, "events for the webhook", store.OutboxSize(s.Store, "test"), 0)
 
 	root.expect(200, test("quota", "1"), test("quota", "2"), test("quota", "3"), test("quota", "4"))
 	want(t, "refusal", strings.Contains(root.expect(409, test("quota", "5")).field("error"), "daily_quota"), true)
@@ -187,7 +188,7 @@ func TestTestMessageIsSentOnceWithoutAReceipt(t *testing.T) {
 
 func TestBlocksOfAPhoneAreListedAndEnded(t *testing.T) {
 	t.Parallel()
-	s := startSystem(t, func(o *options) {
+	s := startSystem(t, func(o *node.Options) {
 		o.Policy = bytes.Replace(o.Policy, []byte("system_id: test,"), []byte("system_id: test, dead_numbers: refuse,"), 1)
 	})
 	s.sim.SetReportURL("")

@@ -11,13 +11,14 @@ import (
 
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/policytext"
+	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/smpp"
 )
 
 func postPolicy(s *system, req adminapi.PolicyRequest, wantCode int) (change adminapi.PolicyChange, body string) {
 	s.t.Helper()
 	b, _ := json.Marshal(req)
-	code, body := request(s.t, http.MethodPost, "http://"+s.httpAddr.String()+"/v1/policy", string(b))
+	code, body := request(s.t, http.MethodPost, "http://"+s.HTTPAddr.String()+"/v1/policy", string(b))
 	if err := json.Unmarshal([]byte(body), &change); err != nil || code != wantCode {
 		s.t.Fatalf("POST /v1/policy = %d %s, want %d", code, body, wantCode)
 	}
@@ -28,7 +29,7 @@ func TestPostPolicy(t *testing.T) {
 	t.Parallel()
 	leader, s := startThree(t).leader()
 	s.sync()
-	doc := strings.Replace(string(s.store.Policy().Doc), "system_id: slow", "system_id: shop", 1)
+	doc := strings.Replace(string(s.Store.Policy().Doc), "system_id: slow", "system_id: shop", 1)
 	for faulty, reason := range map[string]string{
 		" ": "empty",
 		strings.Replace(doc, "rate: 0.01", "rate: many", 1):                    "document:14",
@@ -44,7 +45,7 @@ func TestPostPolicy(t *testing.T) {
 	for part, present := range map[string]bool{"+  - {system_id: shop": true, "account slow is removed": true, "id a second time": true, "$argon2": false} {
 		want(t, part+" in "+body, strings.Contains(body, part), present)
 	}
-	want(t, "policy version after a dry run", s.store.Policy().Version, uint64(1))
+	want(t, "policy version after a dry run", s.Store.Policy().Version, uint64(1))
 	doc = strings.Replace(doc, "burst: 5", "burst: 0200", 1)
 	for range 2 { // The repeated request must change nothing.
 		done, _ := postPolicy(s, adminapi.PolicyRequest{Document: doc, Base: &dry.Version}, http.StatusOK)
@@ -56,7 +57,7 @@ func TestPostPolicy(t *testing.T) {
 		done, _ := postPolicy(s, adminapi.PolicyRequest{Document: doc}, http.StatusOK)
 		return done.Nodes[leader.opts.NodeID] == adminapi.PolicyInForce
 	})
-	want(t, "0200 is stored as 200", strings.Contains(string(s.store.Policy().Doc), "burst: 200"), true)
+	want(t, "0200 is stored as 200", strings.Contains(string(s.Store.Policy().Doc), "burst: 200"), true)
 	leader.bind("shop", smpp.Transceiver)
 	late, _ := postPolicy(leader, adminapi.PolicyRequest{Document: doc + "# late\n", Base: &dry.Version}, http.StatusConflict)
 	want(t, "policy version in the 409 response", late.Version, uint64(2))
@@ -70,7 +71,7 @@ func reloadWith(s *system, doc string, follow bool) {
 	for name, text := range map[string]string{"policy.yaml": doc, "node.yaml": fmt.Sprintf("policy: {follow: %t}\n", follow)} {
 		write(s.t, filepath.Join(dir, name), text)
 	}
-	if err := reload(s.t.Context(), s.node, filepath.Join(dir, "node.yaml"), new(slog.LevelVar)); err != nil {
+	if err := s.Reload(s.t.Context(), filepath.Join(dir, "node.yaml"), new(slog.LevelVar)); err != nil {
 		s.t.Fatal(err)
 	}
 }
@@ -87,7 +88,7 @@ func TestIgnoredPolicyFileWarns(t *testing.T) {
 	s.opts.Policy = []byte(doc + "# edited\n")
 	s.restart()
 	want(t, "warnings after a restart", warnings(), 2)
-	want(t, "policy version", s.store.Policy().Version, uint64(1))
+	want(t, "policy version", s.Store.Policy().Version, uint64(1))
 	for version := range uint64(100) {
 		want(t, "error", s.putPolicy(t.Context(), fmt.Appendf(nil, "%s# %d\n", doc, version+2)), nil)
 	}
@@ -100,7 +101,7 @@ func TestIgnoredPolicyFileWarns(t *testing.T) {
 
 func TestHeldVersionRefusesNewFeatures(t *testing.T) {
 	t.Parallel()
-	s := startSystem(t, func(o *options) { o.Cluster.HoldVersion = true })
+	s := startSystem(t, func(o *node.Options) { o.Cluster.HoldVersion = true })
 	_, body := postPolicy(s, adminapi.PolicyRequest{Document: string(s.opts.Policy) + "# new\n", DryRun: true}, http.StatusOK)
 	for part, present := range map[string]bool{"before a downgrade": true, "older nodes": false} {
 		want(t, part+" in "+body, strings.Contains(body, part), present)
@@ -108,24 +109,24 @@ func TestHeldVersionRefusesNewFeatures(t *testing.T) {
 	postPolicy(s, adminapi.PolicyRequest{Document: string(s.opts.Policy) + "# new\n", Reason: "cannot be stored"}, http.StatusConflict)
 	postPolicy(s, trialRequest(s), http.StatusConflict)
 	rootOf(s).expect(409, `POST /v1/users {"name":"a","role":"admin","token":true}`)
-	userAt(t, s.httpAddr.String()).expect(200, `POST /v1/accounts/test/settings {"settings":{"rate":"9"}}`)
+	userAt(t, s.HTTPAddr.String()).expect(200, `POST /v1/accounts/test/settings {"settings":{"rate":"9"}}`)
 }
 
 func TestAppliedPolicyStaysUntilTheFileChanges(t *testing.T) {
 	t.Parallel()
-	s := startSystem(t, func(o *options) { o.Node.Policy.Follow = true })
+	s := startSystem(t, func(o *node.Options) { o.Node.Policy.Follow = true })
 	doc := string(s.opts.Policy)
 	_, body := postPolicy(s, adminapi.PolicyRequest{Document: doc + "# applied\n"}, http.StatusOK)
 	want(t, "this response contains the warning: "+body, strings.Contains(body, "n1 follows policy.yaml"), true)
 	s.restart()
 	reloadWith(s, doc, true)
-	want(t, "policy version after reloading the unchanged file", s.store.Policy().Version, uint64(2))
+	want(t, "policy version after reloading the unchanged file", s.Store.Policy().Version, uint64(2))
 	reloadWith(s, doc+"# edited\n", true)
-	want(t, "policy version after reloading the edited file", s.store.Policy().Version, uint64(3))
+	want(t, "policy version after reloading the edited file", s.Store.Policy().Version, uint64(3))
 	postPolicy(s, adminapi.PolicyRequest{Document: doc}, http.StatusOK)
 	reloadWith(s, doc+"# edited\n", true)
-	want(t, "policy version after reloading the edited file again", s.store.Policy().Version, uint64(4))
+	want(t, "policy version after reloading the edited file again", s.Store.Policy().Version, uint64(4))
 	// Older releases in the cluster refuse a byte order mark, and read 020 as an octal number.
 	reloadWith(s, "\ufeff"+strings.Replace(doc, "burst: 5", "burst: 020", 1), true)
-	want(t, "stored document", string(s.store.Policy().Doc), strings.Replace(doc, "burst: 5", "burst: 20", 1))
+	want(t, "stored document", string(s.Store.Policy().Doc), strings.Replace(doc, "burst: 5", "burst: 20", 1))
 }

@@ -111,7 +111,7 @@ func (m *policyMix) atOnce() mixResult {
 
 func (m *policyMix) openForm() {
 	s := m.nodes[1]
-	m.formSaw, m.form = m.current().Document, userAt(s.t, s.httpAddr.String()).browse(200, "/accounts/test/settings")
+	m.formSaw, m.form = m.current().Document, userAt(s.t, s.HTTPAddr.String()).browse(200, "/accounts/test/settings")
 }
 
 func (m *policyMix) saveForm() mixResult {

@@ -8,6 +8,7 @@ import (
 
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/smppbridged/internal/access"
+	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/store"
 )
 
@@ -28,10 +29,10 @@ func undoWarnings(s *system) string {
 func TestTypedReasonsStayAndDecideNothing(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
-	root, chinese := rootOf(s), userAt(t, s.httpAddr.String()).with("Accept-Language", "zh")
+	root, chinese := rootOf(s), userAt(t, s.HTTPAddr.String()).with("Accept-Language", "zh")
 	check := func(stored, english, shown string) {
 		t.Helper()
-		want(t, "stored reason", s.store.Policy().Reason, stored)
+		want(t, "stored reason", s.Store.Policy().Reason, stored)
 		want(t, "the field reason", decoded[adminapi.PolicyHistory](s, "/v1/policy/history").Versions[0].Reason, english)
 		chinese.browse(200, "/policy").shows(shown)
 	}
@@ -71,7 +72,7 @@ func TestViewersSeeNoNumberInThePartsOfAReason(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
 	rootOf(s).expect(200, fmt.Sprintf(`POST /v1/policy/edit {"document":%q,"base":1,"summary":"13800138001","reason":"13800138002"}`, withQuota(s, 5)))
-	h, err := s.policies.History(access.WithCaller(t.Context(), access.Caller{Role: adminapi.View}), true)
+	h, err := s.Policies.History(access.WithCaller(t.Context(), access.Caller{Role: adminapi.View}), true)
 	want(t, "History error", err, nil)
 	v := h.Versions[0]
 	want(t, "reason and its parts", fmt.Sprint(v.Reason, v.Command.Args, v.OperatorReason), "138****8001: 138****8002[138****8001]138****8002")
@@ -79,29 +80,29 @@ func TestViewersSeeNoNumberInThePartsOfAReason(t *testing.T) {
 
 func TestReasonsBeforeClusterVersion7AreJoined(t *testing.T) {
 	t.Parallel()
-	s := startSystem(t, func(o *options) { o.Cluster.HoldVersion = true })
+	s := startSystem(t, func(o *node.Options) { o.Cluster.HoldVersion = true })
 	raise := func(version uint64) {
-		_, err := s.cluster.Propose(t.Context(), &store.Raise{Version: version})
+		_, err := s.Cluster.Propose(t.Context(), &store.Raise{Version: version})
 		want(t, "Raise error", err, nil)
-		want(t, "Sync error", s.cluster.Sync(t.Context()), nil)
+		want(t, "Sync error", s.Cluster.Sync(t.Context()), nil)
 	}
 	raise(6)
 	postPolicy(s, trialRequest(s), http.StatusOK)
 	want(t, "the trial runs", runningTrial(s) != nil, true)
 	postPolicy(s, adminapi.PolicyRequest{Version: 1}, http.StatusOK)
 	rootOf(s).expect(200, `POST /v1/accounts/quota/settings {"settings":{"daily_quota":"7"},"reason":"why"}`)
-	want(t, "stored reason", s.store.Policy().Reason, "account set quota daily_quota: why")
-	want(t, "a command is stored", s.store.Policy().Command != nil, false)
+	want(t, "stored reason", s.Store.Policy().Reason, "account set quota daily_quota: why")
+	want(t, "a command is stored", s.Store.Policy().Command != nil, false)
 
 	raise(7)
 	want(t, "the warning names only the command", strings.Contains(undoWarnings(s), "(account set quota daily_quota): "), true)
-	userAt(t, s.httpAddr.String()).with("Accept-Language", "zh").browse(200, "/policy").shows("修改账号 quota 的设置", "恢复为第 1 版")
+	userAt(t, s.HTTPAddr.String()).with("Accept-Language", "zh").browse(200, "/policy").shows("修改账号 quota 的设置", "恢复为第 1 版")
 }
 
 // newestReason returns the field "reason" of the version in force. It needs no login.
 func newestReason(s *system) string {
 	s.t.Helper()
-	p, err := s.policies.Get(s.t.Context(), 0)
+	p, err := s.Policies.Get(s.t.Context(), 0)
 	want(s.t, "Get error", err, nil)
 	return p.Reason
 }

@@ -12,12 +12,12 @@ import (
 )
 
 // putPolicy commits doc unless it equals the current policy.
-func (n *node) putPolicy(ctx context.Context, doc []byte) error {
-	cur := n.store.Policy()
+func (s *system) putPolicy(ctx context.Context, doc []byte) error {
+	cur := s.Store.Policy()
 	if bytes.Equal(cur.Doc, doc) {
 		return nil
 	}
-	return n.policyFile.Commit(ctx, &store.PutPolicy{Base: cur.Version, Doc: doc, Author: n.opts.NodeID})
+	return s.PolicyFile.Commit(ctx, &store.PutPolicy{Base: cur.Version, Doc: doc, Author: s.opts.NodeID})
 }
 
 // The response to an API call is lost, so the node does not know whether the SMS was sent. The

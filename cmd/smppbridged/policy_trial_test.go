@@ -15,11 +15,12 @@ import (
 	"smppbridge/bridge/aliyun/aliyunsim"
 	"smppbridge/bridge/refusal"
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/smpp"
 	"smppbridge/store"
 )
 
-func quickTrials(o *options) { o.TrialEvery = 50 * time.Millisecond }
+func quickTrials(o *node.Options) { o.TrialEvery = 50 * time.Millisecond }
 
 // trialRequest returns a request to change the settings of two accounts, starting with a trial.
 // During the trial, only the account "test" has its new settings. The failure rate of that
@@ -46,8 +47,8 @@ func awaitTrialResults(s *system, results, failures int64) {
 // must equal doc. The policy history and the audit log must both contain the given reason.
 func awaitTrialEnd(s *system, doc, reason string) {
 	s.t.Helper()
-	s.eventually("the end of the trial", func() bool { return s.store.Policy().Version == 3 })
-	want(s.t, "document after the trial", string(s.store.Policy().Doc), doc)
+	s.eventually("the end of the trial", func() bool { return s.Store.Policy().Version == 3 })
+	want(s.t, "document after the trial", string(s.Store.Policy().Doc), doc)
 	want(s.t, "a trial is still running", runningTrial(s) != nil, false)
 	for _, path := range []string{"/v1/policy/history", "/v1/audit"} {
 		_, body := s.admin(http.MethodGet, path)
@@ -61,7 +62,7 @@ func TestTrialIsUndoneByTheNextLeader(t *testing.T) {
 	leader, s := f.leader()
 	followers := slices.DeleteFunc(slices.Clone(f.nodes), func(n *system) bool { return n == leader })
 	postPolicy(s, trialRequest(s), http.StatusOK)
-	want(t, "document during the trial", string(s.store.Policy().Doc), strings.Replace(string(s.opts.Policy), "binds: 5", "binds: 6", 1))
+	want(t, "document during the trial", string(s.Store.Policy().Doc), strings.Replace(string(s.opts.Policy), "binds: 5", "binds: 6", 1))
 	want(t, "SetFaults error", f.sim.SetFaults(aliyunsim.Faults{{Kind: aliyunsim.FaultBusiness, Code: "isv.MOBILE_NUMBER_ILLEGAL"}}), nil)
 	c := s.bind("test", smpp.Transceiver)
 	for range 7 {
@@ -73,7 +74,7 @@ func TestTrialIsUndoneByTheNextLeader(t *testing.T) {
 	}
 	awaitTrialResults(leader, 9, 9)
 
-	leader.cluster.Shutdown(t.Context()) // The leader stops without handing over leadership.
+	leader.Cluster.Shutdown(t.Context()) // The leader stops without handing over leadership.
 	c.submit("1", "hello")
 	awaitTrialEnd(s, string(s.opts.Policy), "with test undone: 10 of 10 results are failures")
 	want(t, "the verdict names the stopped node", strings.HasSuffix(newestReason(s), "not counted on "+leader.opts.NodeID), true)
@@ -84,7 +85,7 @@ func TestTrialPasses(t *testing.T) {
 	s := startSystem(t, quickTrials)
 	c := s.bind("test", smpp.Transceiver)
 	for _, age := range []time.Duration{25 * time.Hour, 23 * time.Hour} {
-		s.refused.Add(refusal.Submit{Account: "test", At: s.cluster.Now().Add(-age)})
+		s.Refused.Add(refusal.Submit{Account: "test", At: s.Cluster.Now().Add(-age)})
 	}
 	c.receipt(c.mustSubmit(phone, "hello"))
 	other := s.bind("quota", smpp.Transceiver)
@@ -100,13 +101,13 @@ func TestTrialPasses(t *testing.T) {
 	awaitTrialResults(s, 50, 0)
 	want(t, "results before the trial", runningTrial(s).Usual, adminapi.TrialResults{Results: 2, Failures: 1})
 
-	later := newTrialMonitor(s.node)
-	later.Now = func() time.Time { return s.cluster.Now().Add(10 * time.Minute) }
+	later := node.NewTrialMonitor(s.Node)
+	later.Now = func() time.Time { return s.Cluster.Now().Add(10 * time.Minute) }
 	var running sync.WaitGroup
 	running.Go(func() { later.Run(t.Context()) })
 	t.Cleanup(running.Wait)
 	awaitTrialEnd(s, req.Document, "with test passed: 0 of 50")
-	want(t, "metric of undone trials", testutil.ToFloat64(s.policies.Trials.Metric()), 0.0)
+	want(t, "metric of undone trials", testutil.ToFloat64(s.Policies.Trials.Metric()), 0.0)
 	postPolicy(s, adminapi.PolicyRequest{Version: 1, First: "test", For: "72h"}, http.StatusOK)
 	want(t, "reason of the second trial", newestReason(s), "trial with test for 72h0m0s: rollback to 1")
 	want(t, "results before the second trial", runningTrial(s).Usual, adminapi.TrialResults{Results: 52, Failures: 1})
@@ -119,16 +120,16 @@ func TestTrialWithoutResultsIsUndone(t *testing.T) {
 	req.For = "1s"
 	postPolicy(s, req, http.StatusOK)
 	awaitTrialEnd(s, string(s.opts.Policy), "undone: only 0 results")
-	want(t, "metric of undone trials", testutil.ToFloat64(s.policies.Trials.Metric()), 1.0)
-	later := newTrialMonitor(s.node)
+	want(t, "metric of undone trials", testutil.ToFloat64(s.Policies.Trials.Metric()), 1.0)
+	later := node.NewTrialMonitor(s.Node)
 	for hours, metric := range map[time.Duration]float64{23: 1, 24: 0} {
-		later.Now = func() time.Time { return store.FromMillis(s.store.Policy().At).Add(hours * time.Hour) }
+		later.Now = func() time.Time { return store.FromMillis(s.Store.Policy().At).Add(hours * time.Hour) }
 		want(t, fmt.Sprint("metric after ", hours*time.Hour), testutil.ToFloat64(later.Metric()), metric)
 	}
-	userAt(t, s.httpAddr.String()).browse(200, "/policy").shows("Version 2 failed its trial")
+	userAt(t, s.HTTPAddr.String()).browse(200, "/policy").shows("Version 2 failed its trial")
 	_, body := postPolicy(s, adminapi.PolicyRequest{Version: 2}, http.StatusOK)
 	want(t, "warning about the trial in "+body, strings.Contains(body, "failed its trial"), true)
-	want(t, "metric of undone trials", testutil.ToFloat64(s.policies.Trials.Metric()), 0.0)
+	want(t, "metric of undone trials", testutil.ToFloat64(s.Policies.Trials.Metric()), 0.0)
 }
 
 func TestTrialRequests(t *testing.T) {
@@ -157,7 +158,7 @@ func TestTrialRequests(t *testing.T) {
 	want(t, "fault of the counts", runningTrial(s).Incomplete, "this node's journal lacks a part of the trial")
 	req.First = "quota"
 	postPolicy(s, req, http.StatusConflict)
-	req = adminapi.PolicyRequest{Document: string(s.store.Policy().Doc)}
+	req = adminapi.PolicyRequest{Document: string(s.Store.Policy().Doc)}
 	_, body := postPolicy(s, req, http.StatusOK)
 	want(t, "this response contains the warning: "+body, strings.Contains(body, "ends the running trial"), true)
 	want(t, "the trial is still running after another policy change", runningTrial(s) != nil, false)

@@ -12,12 +12,13 @@ import (
 	"github.com/prometheus/client_golang/prometheus/testutil"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/configs"
 	"smppbridge/smpp"
 )
 
-func watching(path string) func(*options) {
-	return func(o *options) {
+func watching(path string) func(*node.Options) {
+	return func(o *node.Options) {
 		o.Node.Policy = configs.NodePolicy{File: path, Follow: true, Watch: configs.Duration(10 * time.Millisecond)}
 	}
 }
@@ -41,10 +42,10 @@ func mountConfigMap(t *testing.T, dir, doc string) {
 // version.
 func versionAfterPolls(s *system, n int) int {
 	for range n {
-		s.policyFile.Poll(s.t.Context())
+		s.PolicyFile.Poll(s.t.Context())
 	}
 	s.sync()
-	return int(s.store.Policy().Version)
+	return int(s.Store.Policy().Version)
 }
 
 func TestThreeWatchingNodesMakeOneVersion(t *testing.T) {
@@ -58,9 +59,9 @@ func TestThreeWatchingNodesMakeOneVersion(t *testing.T) {
 	defer cancel()
 	done := make(chan bool, len(nodes))
 	for _, s := range nodes {
-		go func() { reloadOn(ctx, nil, s.node, "", nil); done <- true }()
+		go func() { s.ReloadOn(ctx, nil, "", nil); done <- true }()
 	}
-	a.eventually("a new version", func() bool { return a.store.Policy().Version > 1 })
+	a.eventually("a new version", func() bool { return a.Store.Policy().Version > 1 })
 	cancel()
 	for range nodes {
 		<-done
@@ -68,7 +69,7 @@ func TestThreeWatchingNodesMakeOneVersion(t *testing.T) {
 	for _, s := range nodes {
 		want(t, "policy version after one change", versionAfterPolls(s, 2), 2)
 	}
-	before := string(a.store.Policy().Doc)
+	before := string(a.Store.Policy().Doc)
 	mountConfigMap(t, dir, withBurst("7"))
 	want(t, "policy version after one poll", versionAfterPolls(a, 1), 2)
 	want(t, "policy version after two polls", versionAfterPolls(a, 1), 3)
@@ -78,7 +79,7 @@ func TestThreeWatchingNodesMakeOneVersion(t *testing.T) {
 	mountConfigMap(t, dir, withBurst("many"))
 	want(t, "policy version with an invalid file", versionAfterPolls(b, 4), 4)
 	want(t, "logged errors", strings.Count(b.logs.String(), "accounts.yaml:4: "), 1)
-	want(t, "metric for an invalid file", testutil.ToFloat64(b.policyFile.Blocked), 1.0)
+	want(t, "metric for an invalid file", testutil.ToFloat64(b.PolicyFile.Blocked), 1.0)
 	for i, burst := range []string{"8", "7"} {
 		mountConfigMap(t, dir, withBurst(burst))
 		want(t, "policy version with burst "+burst, versionAfterPolls(b, 2), 5+i)
@@ -99,12 +100,12 @@ func TestWatchedChangeWaitsForMessages(t *testing.T) {
 	s.opts.Policy = []byte(strings.Replace(string(s.opts.Policy), "system_id: test", "system_id: shop", 1))
 	want(t, "WriteFile error", os.WriteFile(file, s.opts.Policy, 0o600), nil)
 	want(t, "policy version while message "+id+" waits", versionAfterPolls(s, 3), 1)
-	want(t, "the reload is refused", s.policyFile.Reload(t.Context(), s.opts.Node.Policy) != nil, true)
+	want(t, "the reload is refused", s.PolicyFile.Reload(t.Context(), s.opts.Node.Policy) != nil, true)
 	s.restart()
 	want(t, "policy version after a restart", versionAfterPolls(s, 3), 1)
-	want(t, "metric for a blocked policy change", testutil.ToFloat64(s.policyFile.Blocked), 1.0)
-	code, body := request(t, http.MethodPost, "http://"+s.httpAddr.String()+"/v1/cancel", `{"account":"test"}`)
+	want(t, "metric for a blocked policy change", testutil.ToFloat64(s.PolicyFile.Blocked), 1.0)
+	code, body := request(t, http.MethodPost, "http://"+s.HTTPAddr.String()+"/v1/cancel", `{"account":"test"}`)
 	want(t, "status of cancel: "+body, code, http.StatusOK)
 	want(t, "policy version after the waiting message was cancelled", versionAfterPolls(s, 1), 2)
-	want(t, "metric for a blocked policy change", testutil.ToFloat64(s.policyFile.Blocked), 0.0)
+	want(t, "metric for a blocked policy change", testutil.ToFloat64(s.PolicyFile.Blocked), 0.0)
 }

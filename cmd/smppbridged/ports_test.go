@@ -7,6 +7,8 @@ import (
 	"os"
 	"syscall"
 	"testing"
+
+	"smppbridge/cmd/smppbridged/internal/node"
 )
 
 // A node with an unusable port or certificate fails at startup, before it can join a cluster.
@@ -20,13 +22,13 @@ func TestNodeThatCannotServeIsNeverJoined(t *testing.T) {
 	taken := busy.Addr().String()
 	for _, tt := range []struct {
 		name   string
-		change func(*options)
+		change func(*node.Options)
 		want   error
 	}{
-		{"SMPP port", func(o *options) { o.SMPP.Listen = taken }, syscall.EADDRINUSE},
-		{"TLS port", func(o *options) { o.SMPP.TLS.Listen = taken }, syscall.EADDRINUSE},
-		{"callback port", func(o *options) { o.Callback.Listen = taken }, syscall.EADDRINUSE},
-		{"certificate", func(o *options) { o.SMPP.TLS.CertFile += "x" }, os.ErrNotExist},
+		{"SMPP port", func(o *node.Options) { o.SMPP.Listen = taken }, syscall.EADDRINUSE},
+		{"TLS port", func(o *node.Options) { o.SMPP.TLS.Listen = taken }, syscall.EADDRINUSE},
+		{"callback port", func(o *node.Options) { o.Callback.Listen = taken }, syscall.EADDRINUSE},
+		{"certificate", func(o *node.Options) { o.SMPP.TLS.CertFile += "x" }, os.ErrNotExist},
 	} {
 		secure, _ := withTLS(t, t.TempDir())
 		s := prepareThree(t, secure, tt.change).nodes[1]
@@ -38,7 +40,7 @@ func TestNodeThatCannotServeIsNeverJoined(t *testing.T) {
 
 func TestWaitingNodeHoldsItsPortAndRefusesConnections(t *testing.T) {
 	t.Parallel()
-	f := prepareThree(t, func(o *options) { o.SMPP.Listen = freeAddr(t) })
+	f := prepareThree(t, func(o *node.Options) { o.SMPP.Listen = freeAddr(t) })
 	s := f.nodes[1]
 	started := s.startLater()
 	s.eventually("the node has opened its cluster port", func() bool { code, _ := s.ask(http.MethodGet, "/v1/cluster", ""); return code == http.StatusOK })

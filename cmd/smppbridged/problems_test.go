@@ -33,7 +33,7 @@ func TestProblemsOfOtherNodesAndWithoutMajority(t *testing.T) {
 	awaitProblem(s, "NodeDown", "n2")
 	awaitProblem(s, "NodeDown", "n3")
 	awaitProblem(s, "NoLeader", "")
-	viewer := userAt(t, s.httpAddr.String())
+	viewer := userAt(t, s.HTTPAddr.String())
 	viewer.browse(200, "/nodes").shows("1 of 3 nodes runs", "Node n3 does not answer", "reaches no majority", `<b class="bad">`)
 	viewer.with("Accept-Language", "zh").browse(200, "/nodes").shows("节点 n3 无响应")
 	viewer.browse(200, "/routes").shows("no leader answers")
@@ -52,7 +52,7 @@ func TestProblemsNameTheAccountWhoseReceiptsWait(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
 	s.bind("test", smpp.Transmitter).mustSubmit(phone, "hello")
-	later := problems.New(problems.Options{Cluster: sevenHoursLater{s.cluster}, Store: s.store, Metrics: s.registry, Pauses: s.bridge.Brakes, Policy: s.policyInUse.Load})
+	later := problems.New(problems.Options{Cluster: sevenHoursLater{s.Cluster}, Store: s.Store, Metrics: s.Registry, Pauses: s.Bridge.Brakes, Policy: s.PolicyInUse.Load})
 	s.eventually("the old receipt is listed as a problem", func() bool {
 		list, err := later.List(t.Context())
 		return err == nil && listsProblem(list, "ReceiptsWait", "test")
@@ -65,7 +65,7 @@ func TestProblemsNameTheAccountWhoseReceiptsWait(t *testing.T) {
 func TestRoutesPagePausesAndResumes(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
-	s.eventually("the leader is ready to send", func() bool { _, ok := s.bridge.Routes(); return ok })
+	s.eventually("the leader is ready to send", func() bool { _, ok := s.Bridge.Routes(); return ok })
 	viewer, operator := s.addStaff()
 	viewer.browse(200, "/routes").shows("The only route works", "disabled")
 	operator.browse(200, "/routes").submit(303, "Pause sim").leadsTo("/routes")

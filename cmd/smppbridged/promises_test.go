@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"smppbridge/bridge/aliyun/aliyunsim"
+	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/configs"
 	"smppbridge/smpp"
 	"smppbridge/smpp/smpptest"
@@ -83,7 +84,7 @@ func TestUncertainCodeIsReported(t *testing.T) {
 	r := c.receipt(id)
 	want(t, "receipt state", r.State, smpp.StateUnknown)
 	want(t, "err field of the receipt", r.Err, "099")
-	w, err := s.bridge.Where(t.Context(), id)
+	w, err := s.Bridge.Where(t.Context(), id)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -111,11 +112,11 @@ func TestReceiptWaitsForTheESME(t *testing.T) {
 	c := s.bind("test", smpp.Transmitter)
 	id := c.mustSubmit(phone, "private")
 	c.Close()
-	s.eventually("the receipt is queued", func() bool { return s.store.Figures().Outbox == 1 })
+	s.eventually("the receipt is queued", func() bool { return s.Store.Figures().Outbox == 1 })
 	s.restart()
 	r := s.bind("test", smpp.Receiver)
 	want(t, "receipt state", r.receipt(id).State, smpp.StateDelivered)
-	s.eventually("the outbox is empty", func() bool { return s.store.Figures().Outbox == 0 })
+	s.eventually("the outbox is empty", func() bool { return s.Store.Figures().Outbox == 0 })
 }
 
 // A receipt counts as delivered only after the ESME has acknowledged it.
@@ -152,7 +153,7 @@ func TestRefusedReceipt(t *testing.T) {
 	want(t, "receipt state", c.receipt(id).State, smpp.StateDelivered) // The node has sent the receipt again.
 	second := c.mustSubmit(phone, "private")
 	refuse(smpp.StatusInvMsgLen)
-	s.eventually("the outbox is empty", func() bool { return s.store.Figures().Outbox == 0 })
+	s.eventually("the outbox is empty", func() bool { return s.Store.Figures().Outbox == 0 })
 	third := c.mustSubmit(phone, "private")
 	c.receipt(third)
 	for _, r := range c.receipts {
@@ -205,7 +206,7 @@ func TestReceiptAfterResponse(t *testing.T) {
 
 func TestNothingAcceptedIsLostByARestart(t *testing.T) {
 	t.Parallel()
-	s := startSystem(t, func(o *options) { o.Paused = true })
+	s := startSystem(t, func(o *node.Options) { o.Paused = true })
 	c := s.bind("test", smpp.Transceiver)
 	var ids []string
 	for range 20 {
@@ -226,11 +227,11 @@ func TestSwappedCredentialsAreNotLogged(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
 	for _, id := range []string{password, phone} {
-		c := smpptest.Dial(t, s.smppAddr.String())
+		c := smpptest.Dial(t, s.SMPPAddr.String())
 		want(t, "bind status", c.Bind(smpp.Transceiver, id, "test"), smpp.StatusInvSysID)
 		c.Close()
 	}
-	c := smpptest.Dial(t, s.smppAddr.String())
+	c := smpptest.Dial(t, s.SMPPAddr.String())
 	want(t, "bind status", c.Bind(smpp.Transceiver, "test", "wrong"), smpp.StatusInvPaswd)
 	s.eventually("the refusal is logged with its account", func() bool {
 		return strings.Contains(s.logs.String(), "account's bind refused")
@@ -248,7 +249,7 @@ func TestTextIsErased(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	m, st, err := s.store.Lookup(n)
+	m, st, err := s.Store.Lookup(n)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -260,12 +261,12 @@ func TestTextIsErased(t *testing.T) {
 // A stopping node answers the submits in flight and then unbinds its sessions.
 func TestDrain(t *testing.T) {
 	t.Parallel()
-	s := startSystem(t, func(o *options) {
+	s := startSystem(t, func(o *node.Options) {
 		o.DrainTime = configs.Duration(waitTimeout)
 		o.Policy = []byte(strings.Replace(string(o.Policy), "system_id: test,", "system_id: test, ack: submitted, ack_within: 1m,", 1))
 	})
 	c, idle := s.bind("test", smpp.Transceiver), s.bind("otp", smpp.Transmitter)
-	s.bridge.Pause() // The responses wait for the provider, so they stay in flight until Resume.
+	s.Bridge.Pause() // The responses wait for the provider, so they stay in flight until Resume.
 	const n = 50
 	for i := range n {
 		c.Send(&smpp.SubmitSM{DestinationAddr: fmt.Sprintf("139%08d", i), ShortMessage: "private"})
@@ -291,19 +292,19 @@ func TestDrain(t *testing.T) {
 	c.Send(&smpp.EnquireLink{})
 	readUntil(smpp.EnquireLinkRespID)
 	want(t, "responses before Resume", len(accepted), 0)
-	s.bridge.Resume()
+	s.Bridge.Resume()
 	c.Respond(readUntil(smpp.UnbindID).Sequence, smpp.StatusOK, &smpp.UnbindResp{})
 	s.hangUp()
 	<-stopped
 	want(t, "distinct message_ids before the unbind", len(accepted), n)
 	s.start()
 	for id := range accepted {
-		if _, err := s.bridge.Where(t.Context(), id); err != nil {
+		if _, err := s.Bridge.Where(t.Context(), id); err != nil {
 			t.Errorf("look up the accepted message %s after the restart: %v", id, err)
 		}
 	}
-	want(t, "next message number", s.store.Figures().NextNumber, store.Number(n+1))
-	if _, err := s.bridge.Where(t.Context(), "00000fffff"); !errors.Is(err, store.ErrNotFound) {
+	want(t, "next message number", s.Store.Figures().NextNumber, store.Number(n+1))
+	if _, err := s.Bridge.Where(t.Context(), "00000fffff"); !errors.Is(err, store.ErrNotFound) {
 		t.Errorf("lookup of an unknown message: error = %v, want ErrNotFound", err)
 	}
 }
@@ -314,10 +315,10 @@ func TestDrain(t *testing.T) {
 func TestNewDataHasItsOwnOutIDs(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
-	before := s.store.OutID(1)
+	before := s.Store.OutID(1)
 	s.restart()
-	want(t, "OutId after a restart", s.store.OutID(1), before)
-	if other := startSystem(t).store.OutID(1); other == before {
+	want(t, "OutId after a restart", s.Store.OutID(1), before)
+	if other := startSystem(t).Store.OutID(1); other == before {
 		t.Errorf("two separate nodes have the same first OutId %s", other)
 	}
 }

@@ -15,6 +15,7 @@ import (
 	"smppbridge/bridge/aliyun/aliyunsim"
 	"smppbridge/bridge/tencent/tencentsim"
 	"smppbridge/cmd/internal/nodefiles"
+	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/configs"
 	"smppbridge/smpp"
 	"smppbridge/store"
@@ -167,7 +168,7 @@ func prepareProviders(t *testing.T, testedKind, otherRouteKeys string) *provider
 	if err != nil {
 		t.Fatal(err)
 	}
-	r.testCluster = prepareThree(t, func(o *options) { o.Policy, o.TencentKeys = policy, keys })
+	r.testCluster = prepareThree(t, func(o *node.Options) { o.Policy, o.TencentKeys = policy, keys })
 	return r
 }
 
@@ -176,7 +177,7 @@ func prepareProviders(t *testing.T, testedKind, otherRouteKeys string) *provider
 func (r *providersRig) connect() {
 	r.entry = r.nodes[1]
 	for _, p := range append(r.others, r.tested) {
-		p.pushTo("http://" + r.entry.callbackAddr.String() + "/callback/" + callbackSecret)
+		p.pushTo("http://" + r.entry.CallbackAddr.String() + "/callback/" + callbackSecret)
 	}
 	r.clients = map[string]*client{"once": r.entry.bind("once", smpp.Transceiver), "twice": r.entry.bind("twice", smpp.Transceiver)}
 }

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/smpp"
 )
 
@@ -18,12 +19,12 @@ func TestPumpingAcrossLeaders(t *testing.T) {
 		t.Skip("runs with LONG=1")
 	}
 	t.Parallel()
-	f := startThree(t, func(o *options) {
+	f := startThree(t, func(o *node.Options) {
 		o.Policy = bytes.Replace(o.Policy, []byte("system_id: test,"), []byte("system_id: test, pumping: pause, dry_run: true,"), 1)
 		o.Policy = bytes.Replace(o.Policy, []byte("phone_limit: false,"), []byte("phone_limit: false, numbers: international,"), 1)
 	})
 	_, s := f.leader()
-	s.eventually("the pumping detector has saved its start position", func() bool { return s.store.RecordCount("pumping_position") == 1 })
+	s.eventually("the pumping detector has saved its start position", func() bool { return s.Store.RecordCount("pumping_position") == 1 })
 	c := s.bind("test", smpp.Transmitter)
 	for i := range 800 {
 		if i == 400 {
@@ -46,7 +47,7 @@ func TestPumpingAcrossLeaders(t *testing.T) {
 	c.mustSubmit("+85251234567", "hello")
 	s.mustRequest("DELETE", "/v1/brakes/prefix/test:+234", "", 200, nil)
 	s.eventually("the new leader has recorded that the prefix was resumed", func() bool {
-		r, _ := s.store.Record("pumping", "test")
+		r, _ := s.Store.Record("pumping", "test")
 		return bytes.Contains(r.Value, []byte("trusted_until"))
 	})
 	c.mustSubmit("+2348030000000", "hello")
@@ -57,7 +58,7 @@ func TestPumpingAcrossLeaders(t *testing.T) {
 func TestConsoleResumesAPrefix(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
-	c := userAt(t, s.httpAddr.String())
+	c := userAt(t, s.HTTPAddr.String())
 	s.mustRequest("POST", "/v1/brakes", `{"kind":"prefix","name":"test:+234","reason":"too many"}`, 200, nil)
 	c.browse(200, "/accounts/test").shows("234 are paused", "too many", "Resume test:")
 	c.browse(200, "/accounts/otp").shows("!234 are paused")

@@ -10,17 +10,18 @@ import (
 	"smppbridge/bridge/aliyun/aliyunsim"
 	"smppbridge/bridge/quality"
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/smpp"
 )
 
 // withRefusingRoute adds the route "poor", which refuses every message. It also sets "quality:
 // prefer" on the ESME account "test". That setting moves traffic to the route with the better
 // delivery rate.
-func withRefusingRoute(t *testing.T, updates <-chan time.Time) func(*options) {
+func withRefusingRoute(t *testing.T, updates <-chan time.Time) func(*node.Options) {
 	sim, addr := newSimulator(t)
 	want(t, "SetFaults error", sim.SetFaults(aliyunsim.Faults{{Kind: aliyunsim.FaultBusiness, Code: "isv.MOBILE_NUMBER_ILLEGAL"}}), nil)
 	route := fmt.Sprintf("routes:\n  - {name: poor, account: other, endpoint: %q, plain: true, timeout: 20s}\n", addr)
-	return func(o *options) {
+	return func(o *node.Options) {
 		o.QualityUpdates = updates
 		o.Policy = []byte(strings.NewReplacer("routes:\n", route, "binds: 5", "binds: 5, quality: prefer").Replace(string(o.Policy)))
 	}
@@ -55,7 +56,7 @@ func TestQualityMovesTrafficAcrossLeaders(t *testing.T) {
 	step := func(percent float64) {
 		updates <- time.Now().Add(5 * time.Minute)
 		s.eventually(fmt.Sprint("a share of ", percent, "% for the route \"poor\""), func() bool {
-			list, _ := quality.Decisions(s.store)
+			list, _ := quality.Decisions(s.Store)
 			return len(list) == 1 && list[0].Shares[0].Percent == percent
 		})
 	}
@@ -71,7 +72,7 @@ func TestQualityMovesTrafficAcrossLeaders(t *testing.T) {
 	if mobile > 10 || unicom < 20 {
 		t.Errorf("the route \"poor\" got %d messages for China Mobile and %d for China Unicom, want about 2 and 40", mobile, unicom)
 	}
-	browser := userAt(t, s.httpAddr.String())
+	browser := userAt(t, s.HTTPAddr.String())
 	browser.browse(200, "/routes").shows("98.0%", "delivers less")
 
 	postPolicy(s, adminapi.PolicyRequest{Document: strings.Replace(string(s.opts.Policy), ", quality: prefer", "", 1)}, http.StatusOK)

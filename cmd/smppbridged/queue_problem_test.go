@@ -3,13 +3,15 @@ package main
 import (
 	"fmt"
 	"testing"
+
+	"smppbridge/cmd/smppbridged/internal/node"
 )
 
 // The simulated account has no such queue.
 func TestFailingQueueIsAProblem(t *testing.T) {
 	t.Parallel()
 	sim, addr := newSimulator(t)
-	s := newSystem(t, sim, addr, func(o *options) {
+	s := newSystem(t, sim, addr, func(o *node.Options) {
 		o.Policy = fmt.Appendf(o.Policy, "\nqueues: [{name: q, reports: Misnamed, endpoint: %q, token_endpoint: %[1]q, plain: true}]\n", addr)
 	})
 	s.start()

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"smppbridge/bridge/aliyun/aliyunsim"
+	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/smpp"
 )
 
@@ -34,8 +35,8 @@ func newQueueSimulator(t *testing.T, faults ...aliyunsim.Fault) (*aliyunsim.Serv
 }
 
 // readsQueues configures a node to read the queues of the simulator at addr.
-func readsQueues(addr string) func(*options) {
-	return func(o *options) {
+func readsQueues(addr string) func(*node.Options) {
+	return func(o *node.Options) {
 		o.Policy = bytes.Replace(o.Policy, []byte("accounts:"), fmt.Appendf(nil,
 			"queues: [{name: sim, endpoint: %q, token_endpoint: %q, plain: true, reports: %s, incoming: %s}]\naccounts:",
 			addr, addr, reportQueue, upQueue), 1)
@@ -52,7 +53,7 @@ func (s *system) drainQueues(c *client) {
 	s.eventually("an empty outbox", func() bool {
 		c.readAll()
 		s.sync()
-		figures := s.store.Figures()
+		figures := s.Store.Figures()
 		return figures.Outbox+figures.Incoming == 0
 	})
 }
@@ -101,7 +102,7 @@ func TestReceiptsFromTheQueue(t *testing.T) {
 func TestIncomingFromTheQueue(t *testing.T) {
 	t.Parallel()
 	sim, addr := newQueueSimulator(t, aliyunsim.Fault{Kind: aliyunsim.FaultReset, Action: "BatchDeleteMessage", Probability: 0.3})
-	s := newSystem(t, sim, addr, readsQueues(addr), ownsNumbers, func(o *options) {
+	s := newSystem(t, sim, addr, readsQueues(addr), ownsNumbers, func(o *node.Options) {
 		o.Policy = bytes.Replace(o.Policy, []byte("system_id: otp,"), []byte(`system_id: otp, incoming: {dest_codes: ["10690077"]},`), 1)
 	})
 	s.start()

@@ -90,7 +90,7 @@ func (m *queueCluster) onlyLeaderReceives() {
 func (m *queueCluster) receivedByFollowers(leader *system) (n float64) {
 	m.t.Helper()
 	for _, s := range m.nodes {
-		families, err := s.registry.Gather()
+		families, err := s.Registry.Gather()
 		if err != nil {
 			m.t.Fatal(err)
 		}

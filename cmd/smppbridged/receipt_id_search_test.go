@@ -12,7 +12,7 @@ import (
 func TestSearchFindsTheDecimalIDOfAReceipt(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t, devAccounts(t, "jsmpp, receipt: {id: decimal}"))
-	at := s.store.Clock() - 86_400_000
+	at := s.Store.Clock() - 86_400_000
 	old := store.StepBatch{Previous: store.Lineage{1}, Lineage: store.Lineage{1}, First: 1, Last: 1}
 	for i, m := range []struct {
 		number  store.Number
@@ -26,7 +26,7 @@ func TestSearchFindsTheDecimalIDOfAReceipt(t *testing.T) {
 	} {
 		old.Add(&store.Step{Kind: store.StepAccepted, Index: 1, Number: m.number, At: at, AcceptedAt: at + int64(i), Account: m.account, Phone: phone, Shape: m.shape})
 	}
-	want(t, "journal.Append error", s.journal.Append(&old), nil)
+	want(t, "journal.Append error", s.Journal.Append(&old), nil)
 	s.importAll()
 
 	for id, ids := range map[string]string{
@@ -54,7 +54,7 @@ func TestSearchFindsTheDecimalIDOfAReceipt(t *testing.T) {
 		s.mustRequest("POST", "/v1/messages/redeliver", fmt.Sprintf(`{"id":%q}`, id), status, nil)
 	}
 
-	user := userAt(t, s.httpAddr.String())
+	user := userAt(t, s.HTTPAddr.String())
 	user.browse(200, "/messages", "q", "16").shows("0000000010", "0000000016")
 	user.browse(303, "/messages", "q", "receipt:16").leadsTo("/messages/0000000010")
 	user.browse(200, "/messages", "q", "1234").shows("00000004d2", "decimal id of a receipt")

@@ -9,6 +9,7 @@ import (
 
 	"smppbridge/bridge"
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/configs"
 	"smppbridge/smpp"
 )
@@ -24,7 +25,7 @@ func TestReconcileAnswers(t *testing.T) {
 	}
 	c = s.bind("otp", smpp.Transceiver)
 	c.receipt(c.mustSubmit("13900000009", "您的验证码是123456，5分钟内有效，请勿泄露。"))
-	day := s.cluster.Now().In(configs.ChinaTime).Format("20060102")
+	day := s.Cluster.Now().In(configs.ChinaTime).Format("20060102")
 
 	doc := decoded[adminapi.Days](s, "/v1/days?from="+day+"&to="+day)
 	if len(doc.Days) != 2 {
@@ -64,7 +65,7 @@ func TestReconcileAnswers(t *testing.T) {
 // message counts with the provider's statistics, and exports the result as metrics.
 func TestReconcileDaily(t *testing.T) {
 	t.Parallel()
-	s := startSystem(t, func(o *options) {
+	s := startSystem(t, func(o *node.Options) {
 		o.Policy = append(o.Policy, "\nreconcile: \"00:00\"\n"...)
 	})
 	s.eventually("the metrics show the comparison for yesterday", func() bool {

@@ -16,18 +16,14 @@ import (
 
 	"smppbridge/cluster"
 	"smppbridge/cmd/internal/runas"
+	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/configs"
 	"smppbridge/store"
 	"smppbridge/store/journal"
 )
 
-// These are names of files and folders in the data directory.
-const (
-	stateName      = "state.db"
-	raftName       = "raft"
-	recoveringName = "recovering" // temporary folder for a recovery from a backup
-	replacedName   = "replaced-"  // prefix of the folder to which --replace moves old data
-)
+// replacedName is the prefix of the folder to which --replace moves old data.
+const replacedName = "replaced-"
 
 func newRecover() *cobra.Command {
 	r := &recoverer{}
@@ -76,9 +72,6 @@ Exit codes:
 	return cmd
 }
 
-// errBadData is wrapped by errors about an unusable backup or data directory.
-var errBadData = errors.New("the data cannot be used")
-
 // recoverError wraps ErrNothingToRecover in a usageError, so that the command exits with
 // exitUsage.
 func recoverError(err error) error {
@@ -117,17 +110,17 @@ func (r *recoverer) recover() error {
 
 // recoverData recovers from the node's own data.
 func (r *recoverer) recoverData() error {
-	if err := checkInterruptedRecovery(r.cfg.DataDir); err != nil {
+	if err := node.CheckInterruptedRecovery(r.cfg.DataDir); err != nil {
 		return err
 	}
-	if !exists(r.path(stateName)) {
-		return usageError{fmt.Errorf("%w: there is no %s; use --backup to recover from a backup", cluster.ErrNothingToRecover, r.path(stateName))}
+	if !exists(r.path(node.StateName)) {
+		return usageError{fmt.Errorf("%w: there is no %s; use --backup to recover from a backup", cluster.ErrNothingToRecover, r.path(node.StateName))}
 	}
-	st, err := store.Open(r.path(stateName), store.Options{Log: r.log})
+	st, err := store.Open(r.path(node.StateName), store.Options{Log: r.log})
 	if err != nil {
 		return err
 	}
-	err = r.begin(st, r.path(raftName))
+	err = r.begin(st, r.path(node.RaftName))
 	return errors.Join(err, st.Close())
 }
 
@@ -154,7 +147,7 @@ func (r *recoverer) begin(st *store.Store, dir string) error {
 		return usageError{errors.New("nothing was changed; add --yes to recover")}
 	}
 	// Recovery changes the state of messages, and the journal must record those changes.
-	j, err := attachJournal(r.cfg, st, journal.Config{Log: r.log})
+	j, err := node.AttachJournal(r.cfg, st, journal.Config{Log: r.log})
 	if err != nil {
 		return err
 	}
@@ -200,7 +193,7 @@ func (r *recoverer) recoverBackup() error {
 	if err := r.checkDataDir(); err != nil {
 		return err
 	}
-	folder := r.path(recoveringName)
+	folder := r.path(node.RecoveringName)
 	if err := os.RemoveAll(folder); err != nil {
 		return err
 	}
@@ -213,7 +206,7 @@ func (r *recoverer) recoverBackup() error {
 	if err := r.moveAside(); err != nil {
 		return err
 	}
-	for _, name := range []string{raftName, stateName} {
+	for _, name := range []string{node.RaftName, node.StateName} {
 		if err := errors.Join(os.Rename(filepath.Join(folder, name), r.path(name)), store.SyncDir(r.cfg.DataDir)); err != nil {
 			return err
 		}
@@ -227,24 +220,16 @@ func (r *recoverer) checkDataDir() error {
 	if err := os.MkdirAll(r.cfg.DataDir, 0o700); err != nil {
 		return err
 	}
-	for _, name := range []string{r.path(stateName), r.path(raftName, "lock")} {
+	for _, name := range []string{r.path(node.StateName), r.path(node.RaftName, "lock")} {
 		if err := checkUnused(name); err != nil {
 			return err
 		}
 	}
-	if checkInterruptedRecovery(r.cfg.DataDir) != nil {
-		return os.RemoveAll(r.path(raftName)) // The interrupted recovery may have left a Raft log.
+	if node.CheckInterruptedRecovery(r.cfg.DataDir) != nil {
+		return os.RemoveAll(r.path(node.RaftName)) // The interrupted recovery may have left a Raft log.
 	}
-	if data := exists(r.path(stateName)) || exists(r.path(raftName)); data && !r.replace {
+	if data := exists(r.path(node.StateName)) || exists(r.path(node.RaftName)); data && !r.replace {
 		return usageError{fmt.Errorf("%s has data: omit --backup to recover from them, or add --replace to move them aside", r.cfg.DataDir)}
-	}
-	return nil
-}
-
-// checkInterruptedRecovery returns an error if dir holds an unfinished recovery from a backup.
-func checkInterruptedRecovery(dir string) error {
-	if exists(filepath.Join(dir, recoveringName)) && !exists(filepath.Join(dir, stateName)) {
-		return fmt.Errorf("%w: a recovery from a backup was interrupted in %s, repeat it: smppbridged recover --backup", errBadData, dir)
 	}
 	return nil
 }
@@ -269,14 +254,14 @@ func checkUnused(name string) error {
 // file. A crash in between is safe, because the node refuses to start with a state file but no
 // log.
 func (r *recoverer) moveAside() error {
-	if !exists(r.path(stateName)) && !exists(r.path(raftName)) {
+	if !exists(r.path(node.StateName)) && !exists(r.path(node.RaftName)) {
 		return nil
 	}
 	aside := r.path(replacedName + time.Now().UTC().Format("20060102T150405Z"))
 	if err := os.MkdirAll(aside, 0o700); err != nil {
 		return err
 	}
-	for _, name := range []string{raftName, stateName} {
+	for _, name := range []string{node.RaftName, node.StateName} {
 		if err := os.Rename(r.path(name), filepath.Join(aside, name)); err != nil && !errors.Is(err, os.ErrNotExist) {
 			return err
 		}
@@ -296,17 +281,17 @@ func (r *recoverer) prepare(folder string) error {
 	case errors.Is(err, store.ErrNoChecksum):
 		r.log.Warn("the backup has no checksum, so a changed number or text would not be noticed", "file", r.backup)
 	case err != nil:
-		return fmt.Errorf("%w: %s: %w", errBadData, r.backup, err)
+		return fmt.Errorf("%w: %s: %w", node.ErrBadData, r.backup, err)
 	}
-	st, err := store.Open(filepath.Join(folder, stateName), store.Options{Log: r.log})
+	st, err := store.Open(filepath.Join(folder, node.StateName), store.Options{Log: r.log})
 	if err != nil {
 		return err
 	}
 	err = st.RestoreFile(part)
 	if err != nil {
-		err = fmt.Errorf("%w: %s: %w", errBadData, r.backup, err)
+		err = fmt.Errorf("%w: %s: %w", node.ErrBadData, r.backup, err)
 	} else {
-		err = r.begin(st, filepath.Join(folder, raftName))
+		err = r.begin(st, filepath.Join(folder, node.RaftName))
 	}
 	return errors.Join(err, st.Close(), store.SyncDir(folder))
 }

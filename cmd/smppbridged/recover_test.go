@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"smppbridge/bridge/aliyun/aliyunsim"
+	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/smpp"
 	"smppbridge/store"
 )
@@ -145,7 +146,7 @@ func (s *system) backUp() string {
 // subdirectory and does not delete it.
 func TestBackupAndRestore(t *testing.T) {
 	t.Parallel()
-	s := startSystem(t, func(o *options) { o.HTTP.Listen = freeAddr(t) })
+	s := startSystem(t, func(o *node.Options) { o.HTTP.Listen = freeAddr(t) })
 	c := s.bind("test", smpp.Transceiver)
 	before := c.mustSubmit("13900000001", "private before")
 	c.receipt(before)
@@ -178,12 +179,12 @@ func TestBackupAndRestore(t *testing.T) {
 		}
 	}
 	s.start()
-	want(t, "the backup has the pause", s.bridge.Paused(), true)
+	want(t, "the backup has the pause", s.Bridge.Paused(), true)
 	s.postToAllMembers("/v1/resume")
 	want(t, "state of the message that was accepted before the backup", s.state(before), store.StateFinal)
 	n, err := store.ParseNumber(after)
 	want(t, "error", err, nil)
-	if _, _, err := s.store.Lookup(n); !errors.Is(err, store.ErrNotFound) {
+	if _, _, err := s.Store.Lookup(n); !errors.Is(err, store.ErrNotFound) {
 		t.Errorf("Lookup returned %v for a message that is newer than the backup, want ErrNotFound", err)
 	}
 	c = s.bind("test", smpp.Transceiver)
@@ -200,18 +201,18 @@ func TestBackupAndRestore(t *testing.T) {
 // cluster. Repeating the restore must succeed.
 func TestBackupCutShort(t *testing.T) {
 	t.Parallel()
-	from := startSystem(t, func(o *options) { o.HTTP.Listen = freeAddr(t) })
+	from := startSystem(t, func(o *node.Options) { o.HTTP.Listen = freeAddr(t) })
 	c := from.bind("test", smpp.Transceiver)
 	id := c.mustSubmit("13900000001", "private before")
 	c.receipt(id)
 	backup := from.backUp()
-	cluster := from.store.ClusterID()
+	cluster := from.Store.ClusterID()
 	for name, leave := range map[string]func(done, dir string) error{
-		"crash before the Raft log is moved": func(done, dir string) error { return os.Rename(done, filepath.Join(dir, recoveringName)) },
+		"crash before the Raft log is moved": func(done, dir string) error { return os.Rename(done, filepath.Join(dir, node.RecoveringName)) },
 		"crash before the state file is moved": func(done, dir string) error {
-			return errors.Join(os.Mkdir(filepath.Join(dir, recoveringName), 0o700),
-				os.Rename(filepath.Join(done, raftName), filepath.Join(dir, raftName)),
-				os.Rename(filepath.Join(done, stateName), filepath.Join(dir, recoveringName, stateName)))
+			return errors.Join(os.Mkdir(filepath.Join(dir, node.RecoveringName), 0o700),
+				os.Rename(filepath.Join(done, node.RaftName), filepath.Join(dir, node.RaftName)),
+				os.Rename(filepath.Join(done, node.StateName), filepath.Join(dir, node.RecoveringName, node.StateName)))
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -223,7 +224,7 @@ func TestBackupCutShort(t *testing.T) {
 			if err := leave(done, s.opts.DataDir); err != nil {
 				t.Fatal(err)
 			}
-			if _, err := start(t.Context(), s.opts); err == nil || exitCode(err) != exitData {
+			if _, err := node.Start(t.Context(), s.opts); err == nil || exitCode(err) != exitData {
 				t.Errorf("start after an interrupted recovery: error = %v, want exit code 65", err)
 			}
 			s.wantRecoverError(exitData, "interrupted", "--yes")

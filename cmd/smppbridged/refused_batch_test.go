@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"smppbridge/bridge/aliyun/aliyunsim"
+	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/smpp"
 )
 
@@ -24,7 +25,7 @@ func TestOneRefusedNumberInEveryHundred(t *testing.T) {
 				s.sim.SetReportURL("")
 			}
 			client := s.bind("test", smpp.Transceiver)
-			s.bridge.Pause()
+			s.Bridge.Pause()
 			ids := make([]string, 1000)
 			if testing.Short() {
 				ids = ids[:200]
@@ -34,7 +35,7 @@ func TestOneRefusedNumberInEveryHundred(t *testing.T) {
 				ids[i] = client.mustSubmit(fmt.Sprintf("86139%08d", i), "private")
 			}
 			began := time.Now()
-			s.bridge.Resume()
+			s.Bridge.Resume()
 			for i, id := range ids {
 				if i%100 == 57 {
 					want(t, "err field of the receipt", client.receipt(id).Err, "043")
@@ -66,7 +67,7 @@ func startWithBlacklist(t *testing.T, sendsRest bool) *system {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s := newSystem(t, sim, serveSimulator(t, sim), func(o *options) {
+	s := newSystem(t, sim, serveSimulator(t, sim), func(o *node.Options) {
 		o.Policy = bytes.ReplaceAll(o.Policy, []byte("resend_after: 1s"), []byte("resend_after: 1h"))
 	})
 	s.start()

@@ -10,7 +10,7 @@ import (
 func TestRoutesAnswer(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
-	s.eventually("the leader is ready to send", func() bool { _, ok := s.bridge.Routes(); return ok })
+	s.eventually("the leader is ready to send", func() bool { _, ok := s.Bridge.Routes(); return ok })
 	doc := decoded[adminapi.Routes](s, "/v1/routes")
 	if len(doc.Routes) != 1 || doc.Leader == "" {
 		t.Fatalf("routes response = %+v, want one route, reported by the leader", doc)

@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"io"
 	"log/slog"
 	"os"
@@ -14,6 +15,7 @@ import (
 	"smppbridge/cmd/internal/nodefiles"
 	"smppbridge/cmd/internal/runas"
 	"smppbridge/cmd/smppbridged/internal/loglevel"
+	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/configs"
 )
 
@@ -46,7 +48,9 @@ func run(ctx context.Context, file string, stderr io.Writer) error {
 	}
 	opts.DefaultID = defaultID
 	opts.Inherited = activation.Files(true)
-	opts.LogQueue, _ = stderr.(*logQueue)
+	if q, ok := stderr.(*logQueue); ok {
+		opts.RegisterMetrics = q.register
+	}
 	// Catch SIGHUP before startup, because an unhandled SIGHUP would end the process.
 	hangups := make(chan os.Signal, 1)
 	signal.Notify(hangups, syscall.SIGHUP)
@@ -54,48 +58,48 @@ func run(ctx context.Context, file string, stderr io.Writer) error {
 	for _, w := range cfg.Warnings() {
 		opts.Log.Warn("configuration", "warning", w)
 	}
-	n, err := start(ctx, opts)
+	n, err := node.Start(ctx, opts)
 	if err != nil {
 		return unlessStopped(ctx, err)
 	}
-	go reloadOn(ctx, hangups, n, file, level)
-	return n.wait(ctx)
+	go n.ReloadOn(ctx, hangups, file, level)
+	return n.Wait(ctx)
 }
 
 // nodeOptions reads the secrets and the policy file that the configuration refers to.
-func nodeOptions(cfg *configs.Node, log *slog.Logger) (options, error) {
+func nodeOptions(cfg *configs.Node, log *slog.Logger) (node.Options, error) {
 	if err := nodefiles.CheckPlaceholders(cfg, os.Getenv("CREDENTIALS_DIRECTORY")); err != nil {
-		return options{}, err
+		return node.Options{}, err
 	}
 	secret, err := nodefiles.CallbackSecret(cfg.Callback)
 	if err != nil {
-		return options{}, err
+		return node.Options{}, err
 	}
 	if _, err := nodefiles.NotifyRobot(cfg.Notify); err != nil {
-		return options{}, err
+		return node.Options{}, err
 	}
-	opts := options{Node: *cfg, Log: log, CallbackSecret: secret}
+	opts := node.Options{Node: *cfg, Log: log, CallbackSecret: secret}
 	creds, err := nodefiles.Credentials(cfg.Credentials, log)
 	if err != nil {
-		return options{}, err
+		return node.Options{}, err
 	}
 	opts.Credentials = creds
 	if opts.TencentKeys, err = nodefiles.TencentKeys(cfg.Credentials); err != nil {
-		return options{}, err
+		return node.Options{}, err
 	}
 	if opts.Logins, err = nodefiles.Logins(cfg.Credentials); err != nil {
-		return options{}, err
+		return node.Options{}, err
 	}
 	if cfg.Policy.File != "" {
 		if opts.Policy, err = nodefiles.Policy(cfg); err != nil {
-			return options{}, err
+			return node.Options{}, err
 		}
 	}
 	return opts, nil
 }
 
 func newLogger(out io.Writer, cfg configs.Log, level *slog.LevelVar) *slog.Logger {
-	setLevel(level, cfg.Level)
+	_ = level.UnmarshalText([]byte(cfg.Level)) // Package configs has validated the name.
 	if q, ok := out.(*logQueue); ok {
 		q.direct.Store(newLogger(q.out, cfg, level))
 	}
@@ -106,43 +110,11 @@ func newLogger(out io.Writer, cfg configs.Log, level *slog.LevelVar) *slog.Logge
 	return slog.New(loglevel.Wrap(slog.NewJSONHandler(out, o)))
 }
 
-func setLevel(level *slog.LevelVar, name string) {
-	var l slog.Level
-	if err := l.UnmarshalText([]byte(name)); err == nil { // package configs has already validated the name
-		level.Set(l)
+// unlessStopped returns the startup error err, or nil if a stop request caused the error. For
+// example, stopping a node that is still waiting for its cluster is not a failure.
+func unlessStopped(ctx context.Context, err error) error {
+	if ctx.Err() != nil && errors.Is(err, ctx.Err()) {
+		return nil
 	}
-}
-
-// reloadOn reloads the certificates and the log level on each SIGHUP, until ctx ends. If the
-// option policy.follow is true, SIGHUP also reloads the policy file. A file with errors is not
-// applied. If policy.watch is set, reloadOn also polls the policy file for changes.
-func reloadOn(ctx context.Context, hangups <-chan os.Signal, n *node, file string, level *slog.LevelVar) {
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-n.policyFile.Due():
-			n.policyFile.Poll(ctx)
-			continue
-		case <-hangups:
-		}
-		n.reloadCertificates(ctx)
-		if err := reload(ctx, n, file, level); err != nil {
-			n.log.ErrorContext(ctx, "reload: nothing changed", "err", err)
-			continue
-		}
-		n.log.InfoContext(ctx, "reloaded", "file", file)
-	}
-}
-
-func reload(ctx context.Context, n *node, file string, level *slog.LevelVar) error {
-	cfg, err := configs.LoadNode(file)
-	if err != nil {
-		return err
-	}
-	if err := n.policyFile.Reload(ctx, cfg.Policy); err != nil {
-		return err
-	}
-	setLevel(level, cfg.Log.Level)
-	return nil
+	return err
 }

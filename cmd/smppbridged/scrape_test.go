@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/smpp"
 )
 
@@ -19,7 +20,7 @@ func TestScrapeOfManyAccountsIsSmall(t *testing.T) {
 		accounts, active, limit = 1000, 20, 2500
 	}
 	hash := hashOf(t, password)
-	s := startSystem(t, func(o *options) {
+	s := startSystem(t, func(o *node.Options) {
 		o.Policy = []byte(strings.ReplaceAll(string(o.Policy), "{validity:", "{cost: 0.04, validity:"))
 		for i := range accounts {
 			o.Policy = fmt.Appendf(o.Policy, "  - {system_id: a%d, password_hash: %q, sign_name: 阿里云测试, budget: {day: 9}}\n", i, hash)

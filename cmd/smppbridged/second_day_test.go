@@ -14,6 +14,7 @@ import (
 	"smppbridge/bridge/accounts"
 	"smppbridge/bridge/aliyun/aliyunsim"
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/smpp"
 	"smppbridge/smpp/smpptest"
 )
@@ -41,7 +42,7 @@ func TestFileWithoutAVersionLineNamesWhatItUndoes(t *testing.T) {
 func TestFollowedFileAfterAnUpgrade(t *testing.T) {
 	t.Parallel()
 	file := filepath.Join(t.TempDir(), "policy.yaml")
-	s := startSystem(t, func(o *options) { o.Node.Policy.File, o.Node.Policy.Follow = file, true })
+	s := startSystem(t, func(o *node.Options) { o.Node.Policy.File, o.Node.Policy.Follow = file, true })
 	first := string(s.opts.Policy)
 	setBinds(s, "test", 9)
 	for _, c := range []struct {
@@ -55,19 +56,19 @@ func TestFollowedFileAfterAnUpgrade(t *testing.T) {
 		want(t, "error of Remove", os.Remove(filepath.Join(s.opts.DataDir, "followed_policy")), nil)
 		s.opts.Policy = []byte(c.doc)
 		s.start()
-		want(t, "version", s.store.Policy().Version, c.version)
+		want(t, "version", s.Store.Policy().Version, c.version)
 	}
 }
 
 // The followed file has changed, but the cluster has had its content. So a restart undoes no later change.
 func TestRestartDoesNotApplyAFollowedFileAgain(t *testing.T) {
 	t.Parallel()
-	s := startSystem(t, func(o *options) { o.Node.Policy.Follow = true })
+	s := startSystem(t, func(o *node.Options) { o.Node.Policy.Follow = true })
 	restartWith := func(file string) int {
 		s.stop()
 		s.opts.Policy = []byte(file)
 		s.start()
-		return int(s.store.Policy().Version)
+		return int(s.Store.Policy().Version)
 	}
 	first := string(s.opts.Policy)
 	applied := first + "# applied by a command\n"
@@ -88,18 +89,18 @@ func TestOldPasswordIsSeenOnEveryNode(t *testing.T) {
 		return !decoded[accounts.Report](nodes[0], "/v1/accounts/otp?brief=true").Accounts[0].OldPasswordUsed.IsZero()
 	}
 	rootOf(nodes[0]).expect(200, `POST /v1/accounts/otp/password {"step":"begin","password":"own 密码"}`)
-	smpptest.Dial(t, nodes[1].smppAddr.String()).MustBind(smpp.Transmitter, "otp", "own 密码")
+	smpptest.Dial(t, nodes[1].SMPPAddr.String()).MustBind(smpp.Transmitter, "otp", "own 密码")
 	want(t, "the new password counts as the old one", used(), false)
 	nodes[1].bind("otp", smpp.Transmitter)
 	nodes[0].eventually("the other node's use is known", used)
-	userAt(t, nodes[0].httpAddr.String()).browse(200, "/accounts/otp/password").shows("was last used at")
+	userAt(t, nodes[0].HTTPAddr.String()).browse(200, "/accounts/otp/password").shows("was last used at")
 	rootOf(nodes[0]).expect(400, `POST /v1/accounts/otp/password {"step":"again","password":"a\u0000b"}`)
 }
 
 func TestFormsUndoNothing(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
-	c := userAt(t, s.httpAddr.String())
+	c := userAt(t, s.HTTPAddr.String())
 	form := c.browse(200, "/accounts/otp/settings")
 	c.expect(200, `POST /v1/accounts/otp/settings {"settings":{"bind.from":"10.0.0.1","rate":"5"}}`)
 	form = form.submit(409, "Save", "set.bind.from", "10.0.0.2", "set.rate", "6")
@@ -112,7 +113,7 @@ func TestFormsUndoNothing(t *testing.T) {
 	form = c.browse(200, "/accounts/901234/password")
 	form.submit(200, "Change the secret").shows(`class="secret"`)
 	form.submit(409, "Change the secret").shows(`!class="secret"`)
-	want(t, "secrets", len(accountkey.CMPPSecrets(s.store, "901234", s.cluster.Now())), 2)
+	want(t, "secrets", len(accountkey.CMPPSecrets(s.Store, "901234", s.Cluster.Now())), 2)
 
 	c.expect(400, `POST /v1/accounts {"account":"pacs","settings":{"rate":"x"}}`)
 	s.eventually("the audit page has the failure", func() bool { return strings.Contains(c.browse(200, "/audit?since=1h").html, "failed: 400") })
@@ -122,7 +123,7 @@ func TestFormsUndoNothing(t *testing.T) {
 func TestClassesWithoutAPriceAreNamed(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
-	c := userAt(t, s.httpAddr.String())
+	c := userAt(t, s.HTTPAddr.String())
 	want(t, "cause", c.expect(400, `POST /v1/prices {"prices":{"codes":"1"}}`).field("cause"), "no_class")
 	want(t, "cause", c.expect(400, `POST /v1/prices {"prices":{"otp":"4,5"}}`).field("cause"), "price")
 	want(t, "classes", c.expect(200, `POST /v1/prices {"prices":{"otp":"￥０．０４５"}}`).field("unpriced"), "[notice]")
@@ -155,7 +156,7 @@ func TestApprovalsOfAMomentAgoAreAdded(t *testing.T) {
 		want(t, "error", sim.SetAudit(aliyunsim.Audit{Account: account, Sign: "速通银行", Status: status}), nil)
 	}
 	audit(aliyunsim.StatusInit)
-	s := newSystem(t, sim, addr, func(o *options) {
+	s := newSystem(t, sim, addr, func(o *node.Options) {
 		o.Policy = bytes.Replace(o.Policy, []byte(", 速通银行]"), []byte("]"), 1)
 		o.Policy = bytes.Replace(o.Policy, []byte("system_id: otp,"), []byte("system_id: otp, signatures: [阿里云测试],"), 1)
 	})
@@ -170,7 +171,7 @@ func TestApprovalsOfAMomentAgoAreAdded(t *testing.T) {
 		audit(aliyunsim.StatusPass)
 		root.expect(200, add)
 	}
-	want(t, "lists with the signature", strings.Count(string(s.store.Policy().Doc), "[阿里云测试, 速通银行]"), 2)
+	want(t, "lists with the signature", strings.Count(string(s.Store.Policy().Doc), "[阿里云测试, 速通银行]"), 2)
 	s.fault(aliyunsim.Fault{Kind: aliyunsim.FaultBusiness, Action: "QuerySmsTemplateList", Code: "isp.RAM_PERMISSION_DENY"})
 	want(t, "cause", root.expect(409, `POST /v1/templates {"template":"SMS_9"}`).field("cause"), "not_asked")
 }
@@ -179,7 +180,7 @@ func TestAccountIsRemovedAfterItsMessages(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
 	s.bind("test", smpp.Transceiver).mustSubmit(phone, "later", func(m *smpp.SubmitSM) { m.ScheduleDeliveryTime = "000000003000000R" })
-	form := userAt(t, s.httpAddr.String()).browse(200, "/accounts/test/remove")
+	form := userAt(t, s.HTTPAddr.String()).browse(200, "/accounts/test/remove")
 	form.shows("Open sessions that will end: 1.")
 	form.submit(409, "Remove the account").submit(200, "Remove the account", "end_waiting", "yes")
 	want(t, "change", s.lastChange(), `-- {system_id: test, password_hash: "HASH", binds: 5, sign_name: 阿里云测试, templates: [SMS_100000003]}`)

@@ -12,6 +12,7 @@ import (
 	"smppbridge/bridge/aliyun/aliyunsim"
 	"smppbridge/bridge/upstream"
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/smpp"
 	"smppbridge/store"
 	"smppbridge/store/journal"
@@ -21,7 +22,7 @@ import (
 // "second_way: 3s". The nodes wait 3 seconds for a one-time code to be reported as delivered.
 // Without such a report, they send a copy through the message centre. This copy is called the
 // second SMS.
-func prepareSecondWay(t *testing.T, change func(*options)) (centre *system, nodes *testCluster) {
+func prepareSecondWay(t *testing.T, change func(*node.Options)) (centre *system, nodes *testCluster) {
 	centre = startSystem(t)
 	file := filepath.Join(t.TempDir(), "login")
 	write(t, file, "test\n"+password+"\n")
@@ -30,9 +31,9 @@ func prepareSecondWay(t *testing.T, change func(*options)) (centre *system, node
 		t.Fatal(err)
 	}
 	sim, api := newSimulator(t)
-	return centre, prepareThreeAt(t, sim, api, func(o *options) {
+	return centre, prepareThreeAt(t, sim, api, func(o *node.Options) {
 		o.Logins = map[string]*upstream.Credentials{"centre": login}
-		o.Policy = []byte(strings.NewReplacer("CENTRE", centre.smppAddr.String(), "ENDPOINT", api, "HASH", hashOf(t, password),
+		o.Policy = []byte(strings.NewReplacer("CENTRE", centre.SMPPAddr.String(), "ENDPOINT", api, "HASH", hashOf(t, password),
 			"TLS", "false", "LONG", "parts", "class: notice", "class: otp", "workers: 32", "priority: 2", "binds: 5", "second_way: 3s").Replace(upstreamPolicy))
 		change(o)
 	})
@@ -42,18 +43,18 @@ func prepareSecondWay(t *testing.T, change func(*options)) (centre *system, node
 // message centre. The test changes the leader after each SMS.
 func TestSecondWayOverThreeNodes(t *testing.T) {
 	t.Parallel()
-	centre, f := prepareSecondWay(t, func(*options) {})
+	centre, f := prepareSecondWay(t, func(*node.Options) {})
 	f.start()
 	_, s := f.leader()
 	s.fault(aliyunsim.Fault{Kind: aliyunsim.FaultReportNone, Count: 1})
 	// Pause the route to the message centre. Otherwise, on a slow machine, the second SMS could
 	// be sent during the leader change.
-	want(t, "error from pausing the route", s.bridge.SetBrake(t.Context(), bridge.Brake{Kind: bridge.BrakeRoute, Name: "centre", Mode: bridge.BrakeHold}), nil)
+	want(t, "error from pausing the route", s.Bridge.SetBrake(t.Context(), bridge.Brake{Kind: bridge.BrakeRoute, Name: "centre", Mode: bridge.BrakeHold}), nil)
 	e := s.bind("test", smpp.Transceiver)
 	id := e.mustSubmit(phone, "hello")
 	s.eventually("the first SMS is sent", func() bool { return s.state(id) == store.StateSent })
 	f.handOver()
-	if _, err := s.bridge.ReleaseBrake(t.Context(), bridge.BrakeRoute, "centre"); err != nil {
+	if _, err := s.Bridge.ReleaseBrake(t.Context(), bridge.BrakeRoute, "centre"); err != nil {
 		t.Fatal(err)
 	}
 	want(t, "receipt state", e.receipt(id).State, smpp.StateDelivered)
@@ -64,7 +65,7 @@ func TestSecondWayOverThreeNodes(t *testing.T) {
 
 	f.handOver()
 	want(t, "billed segments", searchMessages[journal.Counts](s, "count", "{}").Total.Segments, int64(2))
-	user := userAt(t, s.httpAddr.String())
+	user := userAt(t, s.HTTPAddr.String())
 	user.browse(200, "/messages/"+id).shows("reached your phone", "The second SMS was delivered", m.SecondSMS)
 	user.browse(200, "/messages/"+m.SecondSMS).shows("This is the second SMS", id)
 	want(t, "SMS through Alibaba Cloud", s.smsCount(phone), 1)
@@ -82,28 +83,28 @@ func TestSecondWayInWebhooksLogAndJournal(t *testing.T) {
 	s.start()
 	newHookKey(s)
 	s.fault(aliyunsim.Fault{Kind: aliyunsim.FaultReportNone, Count: 2})
-	want(t, "error from pausing the route", s.bridge.SetBrake(t.Context(), bridge.Brake{Kind: bridge.BrakeRoute, Name: "centre", Mode: bridge.BrakeHold}), nil)
+	want(t, "error from pausing the route", s.Bridge.SetBrake(t.Context(), bridge.Brake{Kind: bridge.BrakeRoute, Name: "centre", Mode: bridge.BrakeHold}), nil)
 	e := s.bind("test", smpp.Transmitter)
 	unneeded := awaitSecondSMS(s, e.mustSubmit(phone, "cancelled"))
 	s.mustRequest("POST", "/v1/cancel", `{"account":"test"}`, 200, nil)
 	awaitSteps(s, unneeded, "ended")
-	userAt(t, s.httpAddr.String()).browse(200, "/messages/"+unneeded).shows("Not sent: the other SMS", "shows whether the code arrived")
+	userAt(t, s.HTTPAddr.String()).browse(200, "/messages/"+unneeded).shows("Not sent: the other SMS", "shows whether the code arrived")
 
 	id := e.mustSubmit(phone, "hello")
 	second := awaitSecondSMS(s, id)
-	_, err := s.bridge.ReleaseBrake(t.Context(), bridge.BrakeRoute, "centre")
+	_, err := s.Bridge.ReleaseBrake(t.Context(), bridge.BrakeRoute, "centre")
 	want(t, "error from resuming the route", err, nil)
 	h.await(s, 1, fmt.Sprintf(`{"id":%q,"phone":%q,"state":"delivered"}`, id, phone), true)
 	n, _ := store.ParseNumber(id)
-	_, first, _ := s.store.Lookup(n)
-	_, err = s.cluster.Propose(t.Context(), &store.Report{Reports: []store.DeliveryReport{{Number: n, Attempt: first.Attempt, Ending: store.EndUndeliverable, Err: "101"}}})
+	_, first, _ := s.Store.Lookup(n)
+	_, err = s.Cluster.Propose(t.Context(), &store.Report{Reports: []store.DeliveryReport{{Number: n, Attempt: first.Attempt, Ending: store.EndUndeliverable, Err: "101"}}})
 	want(t, "error of the late report", err, nil)
 	awaitSteps(s, id, "receipt ended")
 	for state, count := range map[string]int{"failed": 0, "delivered": 1, "": 1} {
 		got := searchMessages[adminapi.Again](s, "redeliver", `{"account":"test","dry_run":true,"state":"`+state+`"}`)
 		want(t, "receipts to redeliver with the state "+state, got.Count, count)
 	}
-	_, err = s.cluster.Propose(t.Context(), &store.Purge{Before: time.Now().Add(time.Hour).UnixMilli()})
+	_, err = s.Cluster.Propose(t.Context(), &store.Purge{Before: time.Now().Add(time.Hour).UnixMilli()})
 	want(t, "error of the purge", err, nil)
 	m := awaitSteps(s, id, "ended")
 	want(t, "purged message", fmt.Sprintln(m.Purged, m.Progress, m.Route, m.SecondSMS), fmt.Sprintln(true, "delivered", "centre", second))

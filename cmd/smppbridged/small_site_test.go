@@ -12,6 +12,7 @@ import (
 
 	"smppbridge/bridge/aliyun/aliyunsim"
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/cmd/smppbridged/internal/problems/sitetest"
 	"smppbridge/smpp"
 	"smppbridge/smpp/smpptest"
@@ -52,14 +53,14 @@ func judgedSeries(t *testing.T, g prometheus.Gatherer) string {
 }
 
 func (s *system) bindWithWrongPassword() {
-	e := smpptest.Dial(s.t, s.smppAddr.String())
+	e := smpptest.Dial(s.t, s.SMPPAddr.String())
 	defer e.Close()
 	want(s.t, "bind status", e.Bind(smpp.Transceiver, sitetest.Account, "wrong"), smpp.StatusInvPaswd)
 }
 
 func (s *system) awaitUnbound() {
 	s.hangUp()
-	s.eventually("the account has no bind", func() bool { return len(s.store.Binds(sitetest.Account)) == 0 })
+	s.eventually("the account has no bind", func() bool { return len(s.Store.Binds(sitetest.Account)) == 0 })
 }
 
 // playEvent makes an event of the judge happen.
@@ -86,7 +87,7 @@ func (s *system) playEvent(e sitetest.Event, to string) {
 	case sitetest.KeyRevoked:
 		faults = aliyunsim.Faults{{Kind: aliyunsim.FaultGateway, Code: sitetest.Codes[e], Status: 404, Action: "*"}}
 	case sitetest.OptedOut:
-		_, err := s.bridge.SetOptOuts(s.t.Context(), sitetest.Account, []string{to}, true)
+		_, err := s.Bridge.SetOptOuts(s.t.Context(), sitetest.Account, []string{to}, true)
 		want(s.t, "error of SetOptOuts", err, nil)
 	case sitetest.BadLongText:
 		var id string
@@ -144,7 +145,7 @@ func TestJudgeCountsLikeANode(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			sim, addr := newSimulator(t, func(c *aliyunsim.Config) { c.Limits.Off = true })
-			s, model := newSystem(t, sim, addr, withoutBatching, func(o *options) {
+			s, model := newSystem(t, sim, addr, withoutBatching, func(o *node.Options) {
 				o.Policy = bytes.Replace(o.Policy, []byte("class: otp,"), []byte("class: otp, phone_limit: false,"), 1)
 				o.Policy = bytes.Replace(o.Policy, []byte("system_id: otp,"), []byte("system_id: otp, opt_out: {classes: [otp]},"), 1)
 			}), sitetest.NewNode()
@@ -165,7 +166,7 @@ func TestJudgeCountsLikeANode(t *testing.T) {
 			modelled, got := judgedSeries(t, model), ""
 			defer func() { t.Log("the node has:\n" + got) }()
 			s.eventually("the series of the model:\n"+modelled, func() bool {
-				got = judgedSeries(t, s.registry)
+				got = judgedSeries(t, s.Registry)
 				if strings.Contains(got, "too_late") {
 					return ofLateCall.ReplaceAllString("\n"+got, "") == ofLateCall.ReplaceAllString("\n"+modelled, "")
 				}
@@ -190,7 +191,7 @@ func TestNeitherRetriesNorLongTextsAddUpRefusals(t *testing.T) {
 	s.clients[0].submit(phone, "a first part", func(m *smpp.SubmitSM) {
 		m.ESMClass, m.ShortMessage = 0x40, string([]byte{5, 0, 3, 1, 2, 1})+m.ShortMessage
 	})
-	if got := judgedSeries(t, s.registry); strings.Contains(got, "recent_failures") {
+	if got := judgedSeries(t, s.Registry); strings.Contains(got, "recent_failures") {
 		t.Errorf("want no recent failures, got:\n%s", got)
 	}
 }
@@ -202,7 +203,7 @@ func TestRestartForgetsNeitherTheBalanceNorTheClient(t *testing.T) {
 	s.playEvent(sitetest.NoBalance, phone)
 	s.eventually("the problem and the address are stored", func() bool {
 		decoded[adminapi.Problems](s, "/v1/problems")
-		return s.store.RecordCount("problems") > 0 && s.store.RecordCount("login-addresses") > 0
+		return s.Store.RecordCount("problems") > 0 && s.Store.RecordCount("login-addresses") > 0
 	})
 	s.opts.Paused = true // No new refusal may raise the problem again.
 	s.restart()
@@ -222,7 +223,7 @@ func TestRefusedRequestsAddUpInACluster(t *testing.T) {
 	third := f.nodes[2]
 	newApplication(third, "web").send(plainSMS).is(200, 0)
 	for _, s := range f.nodes[:2] {
-		s.eventually("the address is stored", func() bool { return s.store.RecordCount("login-addresses") > 0 })
+		s.eventually("the address is stored", func() bool { return s.Store.RecordCount("login-addresses") > 0 })
 		newApplication(s, "otp").send(plainSMSTo("[" + phoneList(5) + "]"))
 		for range 5 {
 			application{t, s, "web", "wrong"}.send(plainSMS)

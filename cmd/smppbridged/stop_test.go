@@ -1,20 +1,16 @@
 package main
 
 import (
-	"context"
 	"errors"
 	"fmt"
-	"io"
-	"log/slog"
-	"strings"
 	"sync/atomic"
 	"syscall"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"smppbridge/bridge"
 	"smppbridge/cluster"
+	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/configs"
 	"smppbridge/smpp"
 	"smppbridge/store"
@@ -27,53 +23,19 @@ func TestStopIsBounded(t *testing.T) {
 	s := startSystem(t)
 	var sum time.Duration
 	var names []string
-	for _, step := range s.undo.steps {
-		names = append(names, step.name)
-		if sum += step.grace; step.name != "SMPP drain" {
-			sum += step.timeout
+	for _, step := range s.Teardown.Steps {
+		names = append(names, step.Name)
+		if sum += step.Grace; step.Name != "SMPP drain" {
+			sum += step.Timeout
 		}
 	}
-	if sum > stopBudget {
-		t.Errorf("the shutdown steps %q have a total timeout of %v, want at most %v", names, sum, stopBudget)
+	if sum > node.StopBudget {
+		t.Errorf("the shutdown steps %q have a total timeout of %v, want at most %v", names, sum, node.StopBudget)
 	}
-}
-
-// A shutdown step that hangs or fails does not block later steps. A second SIGTERM cancels the
-// remaining waits.
-func TestTeardownContinuesAfterAFailedStep(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		var logs logBuffer
-		u := teardown{log: slog.New(slog.NewTextHandler(&logs, nil))}
-		hang := make(chan struct{})
-		defer close(hang)
-		var ended []string
-		note := func(name string, err error) func(context.Context) error {
-			return func(context.Context) error { ended = append(ended, name); return err }
-		}
-		u.add("first", time.Second, note("first", nil))
-		u.add("patient", time.Hour, func(ctx context.Context) error { <-ctx.Done(); ended = append(ended, "patient"); return nil })
-		u.add("fails", time.Second, note("fails", io.ErrUnexpectedEOF))
-		u.add("hangs", 10*time.Second, func(context.Context) error { <-hang; return nil })
-		began := time.Now()
-		force, cancel := context.WithTimeout(t.Context(), time.Minute) // The timeout simulates the second SIGTERM.
-		defer cancel()
-		u.run(force)
-		if got := fmt.Sprint(ended); got != "[fails patient first]" {
-			t.Errorf("finished steps = %s, want [fails patient first]", got)
-		}
-		if took := time.Since(began); took != time.Minute {
-			t.Errorf("shutdown took %v, want 1m (the time of the second signal)", took)
-		}
-		for _, want := range []string{`step=hangs err="the step timed out and was abandoned"`, `step=fails err="unexpected EOF"`} {
-			if !strings.Contains(logs.String(), want) {
-				t.Errorf("the log does not contain %s:\n%s", want, logs.String())
-			}
-		}
-	})
 }
 
 // verySlow makes a stopping node wait up to ten minutes for its SMPP sessions to end.
-func verySlow(o *options) {
+func verySlow(o *node.Options) {
 	o.DrainTime, o.SMPP.ResponseTimeout = configs.Duration(10*time.Minute), configs.Duration(10*time.Minute)
 }
 
@@ -113,7 +75,7 @@ func TestFatalErrorShortensTheDrain(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t, verySlow)
 	c, _ := s.holdDrain()
-	s.fail("cluster", store.ErrDiverged)
+	s.Fail("cluster", store.ErrDiverged)
 	c.Expect(smpp.UnbindID)
 	mustReceive(t, s.done, "shutdown after a fatal error")
 	want(t, "exit code", exitCode(s.err), exitData)

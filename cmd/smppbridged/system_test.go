@@ -11,6 +11,7 @@ import (
 	"smppbridge/bridge/aliyun"
 	"smppbridge/bridge/aliyun/aliyunsim"
 	"smppbridge/cmd/internal/daemontest"
+	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/configs"
 	"smppbridge/smpp"
 	"smppbridge/smpp/smpptest"
@@ -48,10 +49,10 @@ const (
 // A system runs a node and a simulated SMS API inside the test process. It records the node's
 // log. The test fails if the log contains message texts, phone numbers or secrets.
 type system struct {
-	*node
+	*node.Node
 	t    *testing.T
 	sim  *aliyunsim.Server
-	opts options
+	opts node.Options
 	logs *logBuffer
 	end  func()        // stops the node
 	done chan struct{} // closed when the node has stopped
@@ -62,7 +63,7 @@ type system struct {
 
 // startSystem starts a node with an empty data directory. Each function in change can modify
 // the node's options.
-func startSystem(t *testing.T, change ...func(*options)) *system {
+func startSystem(t *testing.T, change ...func(*node.Options)) *system {
 	t.Helper()
 	sim, addr := newSimulator(t)
 	s := newSystem(t, sim, addr, change...)
@@ -91,7 +92,7 @@ func newSimulator(t *testing.T, change ...func(*aliyunsim.Config)) (*aliyunsim.S
 }
 
 // newSystem prepares a node that sends to the simulator at addr.
-func newSystem(t *testing.T, sim *aliyunsim.Server, addr string, change ...func(*options)) *system {
+func newSystem(t *testing.T, sim *aliyunsim.Server, addr string, change ...func(*node.Options)) *system {
 	t.Helper()
 	daemontest.AvoidMidnight(t)
 	key, err := aliyun.Static("sim-key", simSecret, "")
@@ -99,7 +100,7 @@ func newSystem(t *testing.T, sim *aliyunsim.Server, addr string, change ...func(
 		t.Fatal(err)
 	}
 	s := &system{t: t, sim: sim, logs: new(logBuffer), end: func() {}}
-	s.opts = options{
+	s.opts = node.Options{
 		Node:           configs.DefaultNode(),
 		CallbackSecret: callbackSecret,
 		Credentials:    map[string]aliyun.Credentials{configs.DefaultCredential: key},
@@ -134,20 +135,27 @@ func (s *system) endWithTest() {
 
 func (s *system) start() {
 	s.t.Helper()
-	n, err := start(s.t.Context(), s.opts)
-	if err != nil {
+	if err := s.tryStart(); err != nil {
 		s.t.Fatal(err)
 	}
-	s.runInBackground(n)
+}
+
+// tryStart starts the node, and returns the error of a failed start.
+func (s *system) tryStart() error {
+	n, err := node.Start(s.t.Context(), s.opts)
+	if err == nil {
+		s.runInBackground(n)
+	}
+	return err
 }
 
 // runInBackground keeps a started node running in the background until s.stop is called.
-func (s *system) runInBackground(n *node) {
-	s.node = n
-	s.sim.SetReportURL("http://" + n.callbackAddr.String() + "/callback/" + callbackSecret + "/smsreport")
+func (s *system) runInBackground(n *node.Node) {
+	s.Node = n
+	s.sim.SetReportURL("http://" + n.CallbackAddr.String() + "/callback/" + callbackSecret + "/smsreport")
 	ctx, cancel := context.WithCancel(context.Background())
 	s.done = make(chan struct{})
-	go func() { defer close(s.done); s.err = n.wait(ctx) }()
+	go func() { defer close(s.done); s.err = n.Wait(ctx) }()
 	s.end = sync.OnceFunc(func() {
 		cancel()
 		<-s.done
@@ -179,7 +187,7 @@ func (s *system) restart() {
 // bind returns a bound ESME.
 func (s *system) bind(account string, typ smpp.BindType) *client {
 	s.t.Helper()
-	c := &client{ESME: smpptest.Dial(s.t, s.smppAddr.String()), t: s.t}
+	c := &client{ESME: smpptest.Dial(s.t, s.SMPPAddr.String()), t: s.t}
 	c.Timeout = waitTimeout
 	s.clients = append(s.clients, c)
 	c.MustBind(typ, account, password)
@@ -222,7 +230,7 @@ func (s *system) sync() {
 	s.t.Helper()
 	ctx, cancel := context.WithTimeout(s.t.Context(), waitTimeout)
 	defer cancel()
-	if err := s.cluster.Sync(ctx); err != nil {
+	if err := s.Cluster.Sync(ctx); err != nil {
 		s.t.Fatal(err)
 	}
 }
@@ -235,7 +243,7 @@ func (s *system) state(id string) store.State {
 		s.t.Fatal(err)
 	}
 	s.sync()
-	_, st, err := s.store.Lookup(n)
+	_, st, err := s.Store.Lookup(n)
 	if err != nil {
 		s.t.Fatal(err)
 	}

@@ -12,6 +12,7 @@ import (
 	"smppbridge/bridge/tencent/tencentsim"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/nodefiles"
+	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/configs"
 	"smppbridge/smpp"
 	"smppbridge/smpp/smpptest"
@@ -53,13 +54,13 @@ func startTencentSystem(t *testing.T, edits ...string) (*system, *tencentsim.Ser
 		t.Fatal(err)
 	}
 	edits = append(edits, "TENCENT", addr, "HASH", hashOf(t, password))
-	return startSystem(t, func(o *options) {
+	return startSystem(t, func(o *node.Options) {
 		o.TencentKeys, o.Policy = keys, []byte(strings.NewReplacer(edits...).Replace(tencentPolicy))
 	}), sim
 }
 
 func tencentCallbackURL(s *system) string {
-	return "http://" + s.callbackAddr.String() + "/callback/" + callbackSecret + "/tencent"
+	return "http://" + s.CallbackAddr.String() + "/callback/" + callbackSecret + "/tencent"
 }
 
 func TestTencentCarriesCodesAlone(t *testing.T) {
@@ -98,7 +99,7 @@ func TestTencentCatalogShowsAMissingTemplate(t *testing.T) {
 		accounts := decoded[adminapi.Catalogs](s, "/v1/catalog").Accounts
 		return len(accounts) == 1 && len(accounts[0].Templates) == 3 && len(accounts[0].Lacking.Templates) == 1
 	})
-	userAt(t, s.httpAddr.String()).browse(200, "/templates").shows("!Carrier registration")
+	userAt(t, s.HTTPAddr.String()).browse(200, "/templates").shows("!Carrier registration")
 }
 
 // The test runs the manual's two YAML examples for Tencent Cloud, a node configuration

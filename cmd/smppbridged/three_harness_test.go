@@ -14,6 +14,7 @@ import (
 	"smppbridge/bridge/aliyun/aliyunsim"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/daemontest"
+	"smppbridge/cmd/smppbridged/internal/node"
 )
 
 // A testCluster holds three nodes that share one simulated Alibaba Cloud API.
@@ -25,14 +26,14 @@ type testCluster struct {
 
 // prepareThree configures three nodes without starting them. The first node will bootstrap the
 // cluster. Cluster and admin addresses stay the same across restarts.
-func prepareThree(t *testing.T, change ...func(*options)) *testCluster {
+func prepareThree(t *testing.T, change ...func(*node.Options)) *testCluster {
 	t.Helper()
 	sim, addr := newSimulator(t)
 	return prepareThreeAt(t, sim, addr, change...)
 }
 
 // prepareThreeAt is like prepareThree, but uses an existing simulator.
-func prepareThreeAt(t *testing.T, sim *aliyunsim.Server, addr string, change ...func(*options)) *testCluster {
+func prepareThreeAt(t *testing.T, sim *aliyunsim.Server, addr string, change ...func(*node.Options)) *testCluster {
 	t.Helper()
 	daemontest.SkipIfShort(t, "TestThreeNodes", "TestAllStopAndStart", "TestLimitsHoldOnAllNodes")
 	f := &testCluster{t: t, sim: sim}
@@ -51,7 +52,7 @@ func prepareThreeAt(t *testing.T, sim *aliyunsim.Server, addr string, change ...
 }
 
 // startThree starts a three-node cluster.
-func startThree(t *testing.T, change ...func(*options)) *testCluster {
+func startThree(t *testing.T, change ...func(*node.Options)) *testCluster {
 	t.Helper()
 	f := prepareThree(t, change...)
 	f.start()
@@ -90,10 +91,10 @@ func (f *testCluster) startWithProcess() (killLeader func()) {
 	}
 	return func() {
 		s.eventually("n1 is the leader", func() bool {
-			if s.node.cluster.LeaderID() != "n1" {
+			if s.Cluster.LeaderID() != "n1" {
 				s.ask(http.MethodPost, "/v1/cluster/transfer", `{"node":"n1"}`)
 			}
-			return s.node.cluster.LeaderID() == "n1"
+			return s.Cluster.LeaderID() == "n1"
 		})
 		want(t, "kill error", process.Process.Kill(), nil)
 		_ = process.Wait()
@@ -102,7 +103,7 @@ func (f *testCluster) startWithProcess() (killLeader func()) {
 
 // A result holds the return values of the function start.
 type result struct {
-	node *node
+	node *node.Node
 	err  error
 }
 
@@ -111,7 +112,7 @@ type result struct {
 func (s *system) startLater() <-chan result {
 	started := make(chan result, 1)
 	go func() { // This goroutine exits when startup finishes or the test ends.
-		n, err := start(s.t.Context(), s.opts)
+		n, err := node.Start(s.t.Context(), s.opts)
 		started <- result{n, err}
 	}()
 	return started
@@ -173,7 +174,7 @@ func (s *system) clusterDoc() (d adminapi.Cluster) {
 func (f *testCluster) awaitLeader() (leader *system) {
 	f.t.Helper()
 	f.nodes[0].eventually("a leader", func() bool {
-		i := slices.IndexFunc(f.nodes, func(s *system) bool { return s.node.cluster.IsLeader() })
+		i := slices.IndexFunc(f.nodes, func(s *system) bool { return s.Cluster.IsLeader() })
 		if i >= 0 {
 			leader = f.nodes[i]
 		}
@@ -196,6 +197,6 @@ func (f *testCluster) leader() (leader, other *system) {
 
 // withoutBatching turns off batching for the message class "notice". Each such message gets a
 // separate API call.
-func withoutBatching(o *options) {
+func withoutBatching(o *node.Options) {
 	o.Policy = bytes.Replace(o.Policy, []byte("  notice: {"), []byte("  notice: {batch: 1, "), 1)
 }

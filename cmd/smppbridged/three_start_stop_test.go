@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/configs"
 	"smppbridge/smpp"
 	"smppbridge/store"
@@ -22,7 +23,7 @@ func TestWaitingNodeSaysWhatFor(t *testing.T) {
 	defer cancel()
 	done := make(chan error, 1)
 	go func() {
-		_, err := start(ctx, s.opts)
+		_, err := node.Start(ctx, s.opts)
 		done <- unlessStopped(ctx, err)
 	}()
 	s.eventually("/readyz gives the reason for the wait", func() bool {
@@ -71,7 +72,7 @@ func TestLeaderStopCausesNoErrorOnOtherNodes(t *testing.T) {
 	ids = append(ids, theirs.mustSubmit("13900000000", "private"))
 	// The simulator may be pushing delivery reports to the stopped node. Redirect both new and
 	// retried reports to a running node.
-	f.sim.SetReportURL("http://" + other.callbackAddr.String() + "/callback/" + callbackSecret + "/smsreport")
+	f.sim.SetReportURL("http://" + other.CallbackAddr.String() + "/callback/" + callbackSecret + "/smsreport")
 	for _, id := range ids {
 		want(t, "receipt state", theirs.receipt(id).State, smpp.StateDelivered)
 	}
@@ -137,7 +138,7 @@ func TestNodeLeaves(t *testing.T) {
 	want(t, "exit error of the node that left", leader.err, nil)
 	other.sync()
 	want(t, "members", len(other.clusterDoc().Members), 2)
-	want(t, "binds", len(other.store.AllBinds()), 0)
+	want(t, "binds", len(other.Store.AllBinds()), 0)
 	f.testRemoved(t, leader, other)
 }
 
@@ -161,7 +162,7 @@ func (f *testCluster) testRemoved(t *testing.T, gone, stays *system) {
 		t.Errorf("the last member answered the leave request with %d %s, want 409", code, body)
 	}
 	c := stays.bind("test", smpp.Transceiver)
-	f.sim.SetReportURL("http://" + stays.callbackAddr.String() + "/callback/" + callbackSecret + "/smsreport")
+	f.sim.SetReportURL("http://" + stays.CallbackAddr.String() + "/callback/" + callbackSecret + "/smsreport")
 	want(t, "receipt state", c.receipt(c.mustSubmit("13912345670", "private")).State, smpp.StateDelivered)
 }
 
@@ -170,7 +171,7 @@ func (f *testCluster) testRemoved(t *testing.T, gone, stays *system) {
 // So only the node that wrote the current policy applies its file.
 func TestFollowersOfDifferentFiles(t *testing.T) {
 	t.Parallel()
-	f := prepareThree(t, func(o *options) { o.Policy = nil })
+	f := prepareThree(t, func(o *node.Options) { o.Policy = nil })
 	f.nodes[0].opts.Node.Policy.Follow = true
 	base := newSystem(t, f.sim, "127.0.0.1:1").opts.Policy
 	policy := func(rev int) []byte { return fmt.Appendf(bytes.Clone(base), "# revision %d\n", rev) }
@@ -186,7 +187,7 @@ func TestFollowersOfDifferentFiles(t *testing.T) {
 		t.Helper()
 		for _, s := range f.nodes[:2] {
 			s.eventually(fmt.Sprintf("policy revision %d is active on %s", rev, s.opts.NodeID), func() bool {
-				return bytes.Equal(s.store.Policy().Doc, policy(rev))
+				return bytes.Equal(s.Store.Policy().Doc, policy(rev))
 			})
 		}
 	}

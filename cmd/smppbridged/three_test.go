@@ -91,7 +91,7 @@ func (f *testCluster) testReceiptsAnywhere(t *testing.T) {
 	for _, s := range f.nodes {
 		s.hangUp()
 	}
-	f.nodes[0].eventually("all ESMEs have unbound", func() bool { return len(f.nodes[0].store.AllBinds()) == 0 })
+	f.nodes[0].eventually("all ESMEs have unbound", func() bool { return len(f.nodes[0].Store.AllBinds()) == 0 })
 }
 
 // testBindLimit checks that the limit of five binds applies to all nodes together.
@@ -102,7 +102,7 @@ func (f *testCluster) testBindLimit(t *testing.T) {
 		go staysAlive(f.nodes[i%3].bind("test", smpp.Receiver).Conn()) // This goroutine exits when the connection closes.
 	}
 	for _, s := range f.nodes {
-		e := smpptest.Dial(t, s.smppAddr.String())
+		e := smpptest.Dial(t, s.SMPPAddr.String())
 		if st := e.Bind(smpp.Receiver, "test", password); st == smpp.StatusOK {
 			t.Errorf("%s accepted a sixth bind", s.opts.NodeID)
 		}
@@ -111,7 +111,7 @@ func (f *testCluster) testBindLimit(t *testing.T) {
 	for _, s := range f.nodes {
 		s.hangUp()
 	}
-	f.nodes[0].eventually("all ESMEs have unbound", func() bool { return len(f.nodes[0].store.AllBinds()) == 0 })
+	f.nodes[0].eventually("all ESMEs have unbound", func() bool { return len(f.nodes[0].Store.AllBinds()) == 0 })
 }
 
 // staysAlive answers enquire_link for as long as the connection lasts.
@@ -141,7 +141,7 @@ func (f *testCluster) testPause(t *testing.T) {
 		t.Errorf("response to the pause request = %d %s, want a paused node", code, body)
 	}
 	for _, s := range f.nodes {
-		want(t, s.opts.NodeID+" paused", s.bridge.Paused(), true)
+		want(t, s.opts.NodeID+" paused", s.Bridge.Paused(), true)
 	}
 	before := len(f.sim.Ledger())
 	c := leader.bind("test", smpp.Transceiver)
@@ -179,7 +179,7 @@ func (f *testCluster) testBackup(t *testing.T, file, id string) {
 	if _, _, err := st.Lookup(n); err != nil {
 		t.Errorf("look up the last accepted message in the backup: %v", err)
 	}
-	want(t, "cluster_id", st.ClusterID(), f.nodes[0].store.ClusterID())
+	want(t, "cluster_id", st.ClusterID(), f.nodes[0].Store.ClusterID())
 }
 
 // testClusterRefusals checks that invalid requests are refused with a reason and change

@@ -17,6 +17,7 @@ import (
 	"testing"
 
 	"smppbridge/cmd/internal/daemontest"
+	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/configs"
 	"smppbridge/smpp"
 	"smppbridge/smpp/smpptest"
@@ -45,14 +46,14 @@ func writePair(t *testing.T, certFile, keyFile string) *x509.Certificate {
 
 // withTLS writes a certificate and key to dir. The returned option adds a TLS listener that
 // uses these files.
-func withTLS(t *testing.T, dir string) (change func(*options), cert *x509.Certificate) {
+func withTLS(t *testing.T, dir string) (change func(*node.Options), cert *x509.Certificate) {
 	t.Helper()
 	files := configs.SMPPTLS{
 		Listen: "127.0.0.1:0", CertFile: filepath.Join(dir, "cert"), KeyFile: filepath.Join(dir, "key"),
 		Clients: "optional", Minimum: "1.2",
 	}
 	cert = writePair(t, files.CertFile, files.KeyFile)
-	return func(o *options) { o.SMPP.TLS = files }, cert
+	return func(o *node.Options) { o.SMPP.TLS = files }, cert
 }
 
 // bindTLS binds over TLS and trusts only cert.
@@ -60,7 +61,7 @@ func (s *system) bindTLS(account string, cert *x509.Certificate) (*client, error
 	s.t.Helper()
 	roots := x509.NewCertPool()
 	roots.AddCert(cert)
-	conn, err := tls.Dial("tcp", s.smppTLSAddr.String(), &tls.Config{RootCAs: roots, ServerName: "localhost"})
+	conn, err := tls.Dial("tcp", s.SMPPTLSAddr.String(), &tls.Config{RootCAs: roots, ServerName: "localhost"})
 	if err != nil {
 		return nil, err
 	}
@@ -89,7 +90,7 @@ func TestBothListeners(t *testing.T) {
 		}
 	}
 	status := decoded[map[string]any](s, "/v1/status")
-	if status["smpp"] != s.smppAddr.String() || status["smpp_tls"] != s.smppTLSAddr.String() {
+	if status["smpp"] != s.SMPPAddr.String() || status["smpp_tls"] != s.SMPPTLSAddr.String() {
 		t.Errorf("/v1/status: smpp = %v, smpp_tls = %v; want the listeners' addresses", status["smpp"], status["smpp_tls"])
 	}
 
@@ -97,7 +98,7 @@ func TestBothListeners(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	hangups := make(chan os.Signal)
-	go reloadOn(ctx, hangups, s.node, filepath.Join(dir, "none.yaml"), new(slog.LevelVar)) // The configuration file is missing on purpose.
+	go s.ReloadOn(ctx, hangups, filepath.Join(dir, "none.yaml"), new(slog.LevelVar)) // The configuration file is missing on purpose.
 	hangups <- syscall.SIGHUP
 	s.eventually("the missing configuration file is logged", func() bool { return strings.Contains(s.logs.String(), "reload: nothing changed") })
 	if !strings.Contains(s.logs.String(), `msg="certificates reloaded"`) {
@@ -115,9 +116,9 @@ func TestBothListeners(t *testing.T) {
 func TestTLSListenerAlone(t *testing.T) {
 	t.Parallel()
 	change, cert := withTLS(t, t.TempDir())
-	s := startSystem(t, change, func(o *options) { o.SMPP.Listen = "" })
-	if s.smppAddr != nil {
-		t.Errorf("unexpected plain listener on %s", s.smppAddr)
+	s := startSystem(t, change, func(o *node.Options) { o.SMPP.Listen = "" })
+	if s.SMPPAddr != nil {
+		t.Errorf("unexpected plain listener on %s", s.SMPPAddr)
 	}
 	c, err := s.bindTLS("test", cert)
 	if err != nil {
@@ -129,7 +130,7 @@ func TestTLSListenerAlone(t *testing.T) {
 	}
 }
 
-// If listenSMPP cannot open the TLS listener, its error must name the cause. It must not leave
+// If the node cannot open the TLS listener, its error must name the cause. It must not leave
 // the plain listener open.
 func TestInvalidListeners(t *testing.T) {
 	t.Parallel()
@@ -141,32 +142,27 @@ func TestInvalidListeners(t *testing.T) {
 	dir := t.TempDir()
 	for _, tt := range []struct {
 		name   string
-		change func(*options)
+		change func(*node.Options)
 		want   string
 	}{
-		{"no certificate", func(o *options) { o.SMPP.TLS.CertFile += "x" }, "smpp.tls: read TLS certificate: open .*certx: no such file"},
-		{"mismatched key", func(o *options) {
+		{"no certificate", func(o *node.Options) { o.SMPP.TLS.CertFile += "x" }, "smpp.tls: read TLS certificate: open .*certx: no such file"},
+		{"mismatched key", func(o *node.Options) {
 			o.SMPP.TLS.KeyFile += "2"
 			writePair(t, filepath.Join(dir, "cert2"), o.SMPP.TLS.KeyFile)
 		}, "smpp.tls: TLS certificate .*cert and key .*key2: .*does not match"},
-		{"a port that is taken", func(o *options) { o.SMPP.TLS.Listen = busy.Addr().String() }, busy.Addr().String() + ".*address already in use"},
-		{"none", func(o *options) { o.SMPP.Listen, o.SMPP.TLS.Listen = "", "" }, "neither smpp.listen nor smpp.tls.listen"},
+		{"a port that is taken", func(o *node.Options) { o.SMPP.TLS.Listen = busy.Addr().String() }, busy.Addr().String() + ".*address already in use"},
+		{"none", func(o *node.Options) { o.SMPP.Listen, o.SMPP.TLS.Listen = "", "" }, "neither smpp.listen nor smpp.tls.listen"},
 	} {
-		opts := options{Node: configs.DefaultNode(), Log: slog.New(slog.DiscardHandler)}
-		opts.SMPP.Listen = "127.0.0.1:0"
+		sim, addr := newSimulator(t)
+		plain := freeAddr(t)
 		change, _ := withTLS(t, dir)
-		change(&opts)
-		tt.change(&opts)
-		n := newNode(opts)
-		listeners, err := n.listenSMPP()
+		err := newSystem(t, sim, addr, func(o *node.Options) { o.SMPP.Listen = plain }, change, tt.change).tryStart()
 		if err == nil || !regexp.MustCompile(tt.want).MatchString(err.Error()) {
 			t.Errorf("%s: error = %v, want a match for %s", tt.name, err, tt.want)
 		}
-		for _, l := range listeners {
-			if conn, err := net.Dial("tcp", l.Addr().String()); err == nil {
-				conn.Close()
-				t.Errorf("%s: %s is still open", tt.name, l.Addr())
-			}
+		if conn, err := net.Dial("tcp", plain); err == nil {
+			conn.Close()
+			t.Errorf("%s: %s is still open", tt.name, plain)
 		}
 	}
 }
@@ -176,8 +172,8 @@ func TestInvalidListeners(t *testing.T) {
 func TestPROXYHeadersOfALoadBalancer(t *testing.T) {
 	t.Parallel()
 	change, _ := withTLS(t, t.TempDir())
-	s := startSystem(t, change, func(o *options) { o.SMPP.Proxy = configs.Proxy{From: []string{"127.0.0.1"}} })
-	for i, addr := range []net.Addr{s.smppAddr, s.smppTLSAddr} {
+	s := startSystem(t, change, func(o *node.Options) { o.SMPP.Proxy = configs.Proxy{From: []string{"127.0.0.1"}} })
+	for i, addr := range []net.Addr{s.SMPPAddr, s.SMPPTLSAddr} {
 		conn, err := net.Dial("tcp", addr.String())
 		if err != nil {
 			t.Fatal(err)
@@ -185,7 +181,7 @@ func TestPROXYHeadersOfALoadBalancer(t *testing.T) {
 		if _, err := fmt.Fprintf(conn, "PROXY TCP4 198.51.100.%d 127.0.0.1 4711 2775\r\n", i); err != nil {
 			t.Fatal(err)
 		}
-		if addr == s.smppTLSAddr {
+		if addr == s.SMPPTLSAddr {
 			conn = tls.Client(conn, &tls.Config{InsecureSkipVerify: true})
 		}
 		smpptest.New(t, conn).MustBind(smpp.Transmitter, "test", password)

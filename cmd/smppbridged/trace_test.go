@@ -17,7 +17,7 @@ import (
 // as text.
 func (s *system) trace(method, path, body string, want int) (st smpptrace.Status, text string) {
 	s.t.Helper()
-	code, text := request(s.t, method, "http://"+s.httpAddr.String()+path, body)
+	code, text := request(s.t, method, "http://"+s.HTTPAddr.String()+path, body)
 	if code != want {
 		s.t.Fatalf("%s %s: response = %d %.200s, want status %d", method, path, code, text, want)
 	}
@@ -84,7 +84,7 @@ func TestTraceOfAnAccount(t *testing.T) {
 	for _, name := range []string{"..%2Fstate.db", "state.db", "trace-x.pcap", "trace-%2F..%2F..%2Fstate.db.pcap"} {
 		s.trace(http.MethodGet, "/v1/trace/file?file="+name, "", http.StatusNotFound)
 	}
-	resp, err := http.Get("http://" + s.httpAddr.String() + "/v1/trace/file?file=" + st.File)
+	resp, err := http.Get("http://" + s.HTTPAddr.String() + "/v1/trace/file?file=" + st.File)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -10,12 +10,13 @@ import (
 	"testing"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/smpp"
 )
 
 func TestUnmatchedTextsOfThreeNodes(t *testing.T) {
 	t.Parallel()
-	f := startThree(t, devAccounts(t, "shop, learn: 24h"), func(o *options) {
+	f := startThree(t, devAccounts(t, "shop, learn: 24h"), func(o *node.Options) {
 		o.Policy = bytes.Replace(o.Policy, []byte("system_id: otp,"), []byte("system_id: otp, learn: 24h,"), 1)
 	})
 	wrongCode := strings.Replace(codeText, "471153", "private", 1)
@@ -34,7 +35,7 @@ func TestUnmatchedTextsOfThreeNodes(t *testing.T) {
 	}
 	s := f.nodes[0]
 	texts := func(account string) []string {
-		sample, err := adminapi.ListUnmatchedTexts.Call(t.Context(), adminapi.Client{Addr: s.httpAddr.String()}, adminapi.Empty{}, url.Values{"account": {account}})
+		sample, err := adminapi.ListUnmatchedTexts.Call(t.Context(), adminapi.Client{Addr: s.HTTPAddr.String()}, adminapi.Empty{}, url.Values{"account": {account}})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -11,7 +11,7 @@ const editsPath = uploadPath + "/edits"
 func TestConsoleEditsADraft(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
-	c := userAt(t, s.httpAddr.String())
+	c := userAt(t, s.HTTPAddr.String())
 	var file strings.Builder
 	for i := range 30 {
 		fmt.Fprintf(&file, "住院号%d的检查由李建国医生安排在%d楼，请准时到达。\n", 1001+i, 1+i%2)
@@ -25,7 +25,7 @@ func TestConsoleEditsADraft(t *testing.T) {
 	c.with("Accept-Language", "zh").browse(200, textsPath).submit(400, "改为变量", "words", "王芳").shows("草稿未修改：固定文字中没有")
 	page().submit(303, "Make variable", "words", " 李建国 ")
 	s.restart()
-	c = userAt(t, s.httpAddr.String())
+	c = userAt(t, s.HTTPAddr.String())
 	page().shows(freed, "still takes all its texts (30)", "“李建国” is now in a variable")
 
 	page().submit(303, "Make fixed text", "variable", "number2")
@@ -34,7 +34,7 @@ func TestConsoleEditsADraft(t *testing.T) {
 	fixed.submit(303, "Undo")
 	fixed.submit(303, "Undo") // A second click undoes no other edit.
 	page().shows(freed, `!data-count="rare"`)
-	records, err := s.store.Records("upload-edits", "", 10)
+	records, err := s.Store.Records("upload-edits", "", 10)
 	if err != nil || len(records) != 1 || strings.Contains(string(records[0].Value), "李") {
 		t.Errorf("records = %v, %v; want one, without words", records, err)
 	}
@@ -43,7 +43,7 @@ func TestConsoleEditsADraft(t *testing.T) {
 	c.upload(303, file.String()+"hello\n")
 	page().shows(plain)
 	stale.submit(409, "Make variable", "words", "医生").shows("no longer exists")
-	s.eventually("the edits end with their upload", func() bool { return s.store.RecordCount("upload-edits") == 0 })
+	s.eventually("the edits end with their upload", func() bool { return s.Store.RecordCount("upload-edits") == 0 })
 
 	_, operator := s.addStaff()
 	operator.browse(403, textsPath+"/draft", "words", "医生")
@@ -70,5 +70,5 @@ func TestDraftEditsOnThreeNodes(t *testing.T) {
 	want(t, "edits on another node", fmt.Sprint(leader.uploaded().Edits), "[{"+key+" {2 0 3}}]")
 
 	root.expect(200, "DELETE "+uploadPath)
-	leader.eventually("no edit is left", func() bool { return leader.store.RecordCount("upload-edits") == 0 })
+	leader.eventually("no edit is left", func() bool { return leader.Store.RecordCount("upload-edits") == 0 })
 }

@@ -60,7 +60,7 @@ func TestConsoleTakesTheOldSystemsTexts(t *testing.T) {
 	}
 	t.Parallel()
 	s := startSystem(t)
-	c := userAt(t, s.httpAddr.String())
+	c := userAt(t, s.HTTPAddr.String())
 	file := "三月\n手机,内容,<u>备注\n" + strings.Repeat(phone+","+codeText+",private\n", 2000)
 	c.upload(303, file).leadsTo(textsPath)
 	c.browse(200, textsPath).shows("has 2,000 texts", "column 2 <b>内容", "skipped titles", `id="answer"`, "delete these texts on", "!<u>", "!estimate")
@@ -93,7 +93,7 @@ func TestConsoleTakesTheOldSystemsTexts(t *testing.T) {
 
 func TestDoubtsStandAboveTheAnswer(t *testing.T) {
 	t.Parallel()
-	c := userAt(t, startSystem(t).httpAddr.String())
+	c := userAt(t, startSystem(t).HTTPAddr.String())
 	c.upload(303, "短信内容,总条数,分段序号\n尾号****已扣款,1,1\n<u>王伟的门禁码,2,1\n是481516,2,2\n半条,2,1\n")
 	page := c.browse(200, textsPath)
 	page.shows("&lt;u&gt;王伟的门禁码是*", "can have customers", "!481516")
@@ -148,12 +148,12 @@ func TestUploadExpires(t *testing.T) {
 
 	// A node distrusts a clock that jumps, so the record ages instead.
 	aged := fmt.Appendf(nil, `{"account":"otp","policy":1,"expires":%q}`, u.At.Format(time.RFC3339))
-	_, err := s.cluster.Propose(t.Context(), &store.Put{Items: []store.PutItem{{Space: "uploads", Key: filepath.Base(s.uploadFiles()[0]), Value: aged}}})
+	_, err := s.Cluster.Propose(t.Context(), &store.Put{Items: []store.PutItem{{Space: "uploads", Key: filepath.Base(s.uploadFiles()[0]), Value: aged}}})
 	if err != nil {
 		t.Fatal(err)
 	}
 	rootOf(s).expect(404, "GET "+uploadPath)
-	s.eventually("the file and the record are gone", func() bool { return len(s.uploadFiles())+s.store.RecordCount("uploads") == 0 })
+	s.eventually("the file and the record are gone", func() bool { return len(s.uploadFiles())+s.Store.RecordCount("uploads") == 0 })
 }
 
 func TestUploadEndsWithItsAccount(t *testing.T) {
@@ -171,7 +171,7 @@ func TestUploadEndsWithItsAccount(t *testing.T) {
 func TestUploadWithoutItsFolder(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
-	c, dir := userAt(t, s.httpAddr.String()), filepath.Join(s.opts.DataDir, "uploads")
+	c, dir := userAt(t, s.HTTPAddr.String()), filepath.Join(s.opts.DataDir, "uploads")
 	c.upload(303, "private")
 	want(t, "a backup has the text", strings.Contains(c.expect(200, "GET /v1/cluster/snapshot").body, "private"), false)
 	s.stop()
@@ -179,7 +179,7 @@ func TestUploadWithoutItsFolder(t *testing.T) {
 		t.Fatal(err)
 	}
 	s.start()
-	userAt(t, s.httpAddr.String()).upload(507, "one\ntwo").shows("nothing has changed", "No node that answers has")
+	userAt(t, s.HTTPAddr.String()).upload(507, "one\ntwo").shows("nothing has changed", "No node that answers has")
 	s.stop()
 	if err := errors.Join(os.Remove(dir), os.Rename(dir+".away", dir)); err != nil {
 		t.Fatal(err)

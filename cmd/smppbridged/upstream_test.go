@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"smppbridge/bridge/upstream"
+	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/configs"
 	"smppbridge/smpp"
 	"smppbridge/store"
@@ -37,10 +38,10 @@ func startChain(t *testing.T, account string, secure bool, long string) *chain {
 	t.Helper()
 	dir := t.TempDir()
 	change, _ := withTLS(t, dir)
-	centre := startSystem(t, change, func(o *options) { o.SMPP.Listen = freeAddr(t) }) // Choose a port that stays free while the centre restarts.
-	addr, ca := centre.smppAddr.String(), ""
+	centre := startSystem(t, change, func(o *node.Options) { o.SMPP.Listen = freeAddr(t) }) // Choose a port that stays free while the centre restarts.
+	addr, ca := centre.SMPPAddr.String(), ""
 	if secure {
-		addr = strings.Replace(centre.smppTLSAddr.String(), "127.0.0.1", "localhost", 1)
+		addr = strings.Replace(centre.SMPPTLSAddr.String(), "127.0.0.1", "localhost", 1)
 		ca = filepath.Join(dir, "cert")
 	}
 	file := filepath.Join(dir, "login")
@@ -50,14 +51,14 @@ func startChain(t *testing.T, account string, secure bool, long string) *chain {
 		t.Fatal(err)
 	}
 	sim, api := newSimulator(t)
-	node := newSystem(t, sim, api, func(o *options) {
+	front := newSystem(t, sim, api, func(o *node.Options) {
 		o.Logins = map[string]*upstream.Credentials{"centre": login}
 		o.Policy = []byte(strings.NewReplacer("CENTRE", addr, "ENDPOINT", api, "HASH", hashOf(t, password),
 			"TLS", fmt.Sprint(secure), "LONG", long).Replace(upstreamPolicy))
 	})
-	node.start()
-	node.endWithTest()
-	return &chain{node, centre}
+	front.start()
+	front.endWithTest()
+	return &chain{front, centre}
 }
 
 // The node sends messages through an upstream message centre, which assigns its own ids. The
@@ -112,7 +113,7 @@ func TestCentreIsAway(t *testing.T) {
 	e, only := c.node.bind("test", smpp.Transceiver), c.node.bind("bound", smpp.Transceiver)
 	want(t, "receipt state before the outage", e.receipt(e.mustSubmit("13912345678", "one")).State, smpp.StateDelivered)
 	want(t, "SMS sent through the message centre", c.centre.smsCount(phone), 1)
-	addr := c.centre.smppAddr.String()
+	addr := c.centre.SMPPAddr.String()
 	c.centre.hangUp()
 	c.centre.stop()
 	for range 3 {
@@ -156,20 +157,20 @@ func TestBindsWithTheLeader(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	f := startThree(t, func(o *options) {
+	f := startThree(t, func(o *node.Options) {
 		o.Logins = map[string]*upstream.Credentials{"centre": login}
-		o.Policy = []byte(strings.NewReplacer("CENTRE", centre.smppAddr.String(), "ENDPOINT", "127.0.0.1:1", "HASH", hashOf(t, password),
+		o.Policy = []byte(strings.NewReplacer("CENTRE", centre.SMPPAddr.String(), "ENDPOINT", "127.0.0.1:1", "HASH", hashOf(t, password),
 			"TLS", "false", "LONG", "parts").Replace(upstreamPolicy))
 	})
 	leader, other := f.leader()
 	e := other.bind("bound", smpp.Transceiver)
 	want(t, "state of the message before the handover", e.receipt(e.mustSubmit("13912345678", "one")).State, smpp.StateDelivered)
-	bound := func() int { return len(centre.node.store.Binds("test")) }
+	bound := func() int { return len(centre.Store.Binds("test")) }
 	want(t, "binds", bound(), 1)
 	f.handOver()
 	leader.eventually("the new leader is bound, and the old one is not", func() bool {
 		next, _ := f.leader() // The centre's count alone can still be that of the old bind.
-		return next.node.upstream.Bound("centre") && !leader.node.upstream.Bound("centre") && bound() == 1
+		return next.Upstream.Bound("centre") && !leader.Upstream.Bound("centre") && bound() == 1
 	})
 	id := e.mustSubmit("13912345678", "two")
 	want(t, "state of the message after the handover", e.receipt(id).State, smpp.StateDelivered)
@@ -177,7 +178,7 @@ func TestBindsWithTheLeader(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, st, err := other.node.store.Lookup(n); err != nil || st.Tries != 1 {
+	if _, st, err := other.Store.Lookup(n); err != nil || st.Tries != 1 {
 		t.Errorf("attempts = %d, error = %v; want 1", st.Tries, err)
 	}
 	want(t, "SMS sent", centre.smsCount(phone), 2)

@@ -19,7 +19,9 @@ import (
 	"time"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/configs"
+	"smppbridge/store"
 )
 
 // A userClient sends requests to a node's admin API.
@@ -98,7 +100,7 @@ func loginLine(name, password string) string {
 func TestUsersRoles(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
-	guest := userAt(t, s.httpAddr.String())
+	guest := userAt(t, s.HTTPAddr.String())
 	guest.expect(409, `POST /v1/users {"name":"v","role":"view"}`)
 	admin := guest.as(guest.add("a", "admin", true))
 	admin.expect(409, "DELETE /v1/users/a", `POST /v1/users/a {"role":"view"}`, `POST /v1/users {"name":"a","role":"admin"}`)
@@ -137,7 +139,7 @@ func TestRemovedAdminCannotFinishARequest(t *testing.T) {
 	s := startSystem(t)
 	root := rootOf(s)
 	root.add("stays", "admin", true)
-	req, _ := http.NewRequest("POST", "http://"+s.httpAddr.String()+"/v1/users", strings.NewReader(`{"name":"new","role":"admin","token":true}`))
+	req, _ := http.NewRequest("POST", "http://"+s.HTTPAddr.String()+"/v1/users", strings.NewReader(`{"name":"new","role":"admin","token":true}`))
 	req.Header = root.as(root.add("leaves", "admin", true)).with("Expect", "100-continue").header
 	trace := &httptrace.ClientTrace{Got100Continue: func() { root.expect(200, "DELETE /v1/users/leaves") }}
 	transport := &http.Transport{DisableKeepAlives: true, ExpectContinueTimeout: waitTimeout}
@@ -154,9 +156,9 @@ func TestUsersLogIn(t *testing.T) {
 	files := configs.HTTPTLS{CertFile: filepath.Join(t.TempDir(), "cert"), KeyFile: filepath.Join(t.TempDir(), "key")}
 	roots := x509.NewCertPool()
 	roots.AddCert(writePair(t, files.CertFile, files.KeyFile))
-	s := startSystem(t, func(o *options) { o.HTTP.TLS, o.HTTP.Names = files, &[]string{"sms.example.com"} })
+	s := startSystem(t, func(o *node.Options) { o.HTTP.TLS, o.HTTP.Names = files, &[]string{"sms.example.com"} })
 	root, guest := rootOf(s), userAt(t, "").with("Host", "sms.example.com")
-	guest.url, guest.transport.TLSClientConfig = "https://"+s.httpAddr.String(), &tls.Config{RootCAs: roots}
+	guest.url, guest.transport.TLSClientConfig = "https://"+s.HTTPAddr.String(), &tls.Config{RootCAs: roots}
 	if info, err := os.Stat(filepath.Join(s.opts.DataDir, adminapi.SocketName)); err != nil || info.Mode().Perm() != 0o600 {
 		t.Fatalf("Stat of the admin socket = %v, %v; want mode 0600", info, err)
 	}
@@ -186,11 +188,11 @@ func TestUsersLogIn(t *testing.T) {
 func TestUsersNeedTLS(t *testing.T) {
 	t.Parallel()
 	for insecure, code := range map[bool]int{false: 403, true: 200} {
-		s := startSystem(t, func(o *options) {
+		s := startSystem(t, func(o *node.Options) {
 			o.HTTP.Insecure, o.HTTP.Proxy = insecure, &configs.HTTPProxy{From: []string{"127.0.0.1"}}
 		})
 		password := rootOf(s).add("duty", "admin", false)
-		proxy := userAt(t, s.httpAddr.String()).with("X-Forwarded-For", "192.0.2.7")
+		proxy := userAt(t, s.HTTPAddr.String()).with("X-Forwarded-For", "192.0.2.7")
 		token := proxy.with("X-Forwarded-Proto", "https").expect(200, loginLine("duty", password)).field("token")
 		proxy.with("X-Forwarded-Proto", "http").as(token).expect(code, loginLine("duty", password), "GET /v1/status")
 
@@ -198,7 +200,7 @@ func TestUsersNeedTLS(t *testing.T) {
 		req := httptest.NewRequest("POST", "http://localhost/v1/login", strings.NewReader(`{"name":"duty","password":"`+password+`"}`))
 		req.Header.Set("X-Forwarded-Proto", "https")
 		answer := httptest.NewRecorder()
-		s.node.admin.server.Handler.ServeHTTP(answer, req)
+		s.AdminHandler().ServeHTTP(answer, req)
 		want(t, "status of a login from another host", answer.Code, code)
 	}
 }
@@ -234,7 +236,7 @@ func TestUsersRace(t *testing.T) {
 		wg.Wait()
 		want(t, fmt.Sprint("sum of the statuses ", codes), codes[0]+codes[1]+codes[2], 200+200+409)
 		for i, token := range tokens {
-			other := userAt(t, f.nodes[(i+1)%3].httpAddr.String()).as(token)
+			other := userAt(t, f.nodes[(i+1)%3].HTTPAddr.String()).as(token)
 			other.expect(map[int]int{200: 401, 409: 200}[codes[i]], "GET /v1/users")
 		}
 	}
@@ -242,14 +244,15 @@ func TestUsersRace(t *testing.T) {
 
 func TestUsersBeforeStore(t *testing.T) {
 	t.Parallel()
-	n := newNode(prepareThree(t).nodes[0].opts)
-	if err := n.startAdmin(t.Context()); err != nil {
-		t.Fatal(err)
+	addr, asked := freeAddr(t), false
+	beforeStore := func(*store.Options) {
+		guest := userAt(t, addr)
+		guest.expect(503, "GET /debug/pprof/", "GET /debug/pprof/heap", "POST /debug/pprof/symbol", "GET /v1/cluster/snapshot", loginLine("duty", "x"))
+		guest.expect(404, "GET /other")
+		asked = true
 	}
-	defer n.admin.server.Close()
-	guest := userAt(t, n.httpAddr.String())
-	guest.expect(503, "GET /debug/pprof/", "GET /debug/pprof/heap", "POST /debug/pprof/symbol", "GET /v1/cluster/snapshot", loginLine("duty", "x"))
-	guest.expect(404, "GET /other")
+	startSystem(t, func(o *node.Options) { o.HTTP.Listen, o.Host.Store = addr, beforeStore })
+	want(t, "the requests were made", asked, true)
 }
 
 func TestUsersOnJoin(t *testing.T) {
@@ -274,7 +277,7 @@ func TestUsersInOutage(t *testing.T) {
 	c.stop()
 	token := rootOf(a).add("a", "admin", true)
 	b.stop()
-	guest := userAt(t, a.httpAddr.String())
+	guest := userAt(t, a.HTTPAddr.String())
 	guest.expect(401, "GET /v1/status")
 	user, change := guest.as(token), fmt.Sprintf(`POST /v1/policy {"document":%q}`, string(a.opts.Policy)+"# edited\n")
 	var wg sync.WaitGroup
@@ -284,8 +287,8 @@ func TestUsersInOutage(t *testing.T) {
 	wg.Go(func() { user.expect(200, "GET /v1/status", `POST /v1/cancel {"account":"test","dry_run":true}`) })
 	user.expect(502, "POST /v1/pause")
 	wg.Wait()
-	want(t, "the node is paused", a.bridge.Paused(), true)
-	want(t, "policy version", a.store.Policy().Version, uint64(1))
+	want(t, "the node is paused", a.Bridge.Paused(), true)
+	want(t, "policy version", a.Store.Policy().Version, uint64(1))
 	a.stop()
 
 	started, late := c.startLater(), userAt(t, c.opts.HTTP.Listen)

@@ -16,6 +16,7 @@ import (
 	"smppbridge/bridge/accounts"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/policytext"
+	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/configs"
 	"smppbridge/smpp"
 )
@@ -59,7 +60,7 @@ func (h *hookReceiver) addTo(policy []byte) string {
 	return strings.Replace(string(policy), "system_id: test,", fmt.Sprintf("system_id: test, bind: {types: [http, transmitter]}, webhook: %q,", h.url), 1)
 }
 
-func (h *hookReceiver) option(o *options) { o.Policy = []byte(h.addTo(o.Policy)) }
+func (h *hookReceiver) option(o *node.Options) { o.Policy = []byte(h.addTo(o.Policy)) }
 
 // await waits for at least n requests whose body contains the text. The argument "received"
 // selects either the answered requests (true) or the aborted requests (false).
@@ -134,7 +135,7 @@ func TestWebhookIsAddedAndRemoved(t *testing.T) {
 	newHookKey(s)
 	c := s.bind("test", smpp.Transceiver)
 	c.receipt(c.mustSubmit(phone, "first"))
-	s.eventually("an empty outbox", func() bool { return s.store.Figures().Outbox == 0 })
+	s.eventually("an empty outbox", func() bool { return s.Store.Figures().Outbox == 0 })
 	unanswered := s.bind("test", smpp.Transmitter).mustSubmit(phone, "second")
 	c.Expect(smpp.DeliverSMID)
 	reloadWith(s, h.addTo(original), true)
@@ -146,7 +147,7 @@ func TestWebhookIsAddedAndRemoved(t *testing.T) {
 	s.hangUp()
 	reloadWith(s, string(original), true)
 	s.eventually("the webhook and the old binds are gone", func() bool {
-		return s.policyInUse.Load().Accounts[0].Webhook == "" && len(s.store.Binds("test")) == 0
+		return s.PolicyInUse.Load().Accounts[0].Webhook == "" && len(s.Store.Binds("test")) == 0
 	})
 	s.bind("test", smpp.Receiver).receipt(id)
 	want(t, "the log or the account report contains the webhook URL", strings.Contains(s.logs.String()+findings, "url-token"), false)
@@ -198,5 +199,5 @@ func TestWebhookSurvivesKilledLeader(t *testing.T) {
 		want(t, "webhook-id", p.header.Get("webhook-id"), webhookID)
 		want(t, "signature error", p.verify(key), nil)
 	}
-	s.eventually("an empty outbox", func() bool { return s.store.Figures().Outbox == 0 })
+	s.eventually("an empty outbox", func() bool { return s.Store.Figures().Outbox == 0 })
 }

@@ -17,6 +17,7 @@ import (
 	"testing"
 	"time"
 
+	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/configs"
 	"smppbridge/smpp"
 	"smppbridge/smpp/smpptest"
@@ -28,7 +29,7 @@ import (
 // smppCounter returns the value of an SMPP counter metric with the given "reason" label.
 func (s *system) smppCounter(name, reason string) (n float64) {
 	s.t.Helper()
-	families, err := s.registry.Gather()
+	families, err := s.Registry.Gather()
 	if err != nil {
 		s.t.Fatal(err)
 	}
@@ -46,7 +47,7 @@ func (s *system) smppCounter(name, reason string) (n float64) {
 func (s *system) connectFrom(addr string) net.Conn {
 	s.t.Helper()
 	d := net.Dialer{LocalAddr: &net.TCPAddr{IP: net.ParseIP(addr)}}
-	conn, err := d.DialContext(s.t.Context(), "tcp", s.smppAddr.String())
+	conn, err := d.DialContext(s.t.Context(), "tcp", s.SMPPAddr.String())
 	if err != nil {
 		s.t.Fatal(err)
 	}
@@ -57,7 +58,7 @@ func (s *system) connectFrom(addr string) net.Conn {
 // This test covers smpp.max_sessions, max_unbound and max_unbound_per_address.
 func TestNodeLimitsConnections(t *testing.T) {
 	t.Parallel()
-	s := startSystem(t, func(o *options) {
+	s := startSystem(t, func(o *node.Options) {
 		o.SMPP.MaxSessions, o.SMPP.MaxUnbound, o.SMPP.MaxUnboundPerAddress = 4, 3, 2
 	})
 	admitted := func(addr string) *smpptest.ESME {
@@ -88,7 +89,7 @@ func TestNodeLimitsConnections(t *testing.T) {
 // MiB.
 func TestNodeBoundsWhatSessionsHold(t *testing.T) {
 	t.Parallel()
-	s := startSystem(t, func(o *options) { o.SMPP.MaxBuffered = 1 })
+	s := startSystem(t, func(o *node.Options) { o.SMPP.MaxBuffered = 1 })
 	// This PDU lacks its last octet, so the node must keep the PDU in a buffer.
 	begun := make([]byte, smpp.MaxPDU-1)
 	copy(begun, smpp.AppendHeader(nil, smpp.EnquireLinkID, smpp.StatusOK, 5))
@@ -128,7 +129,7 @@ func TestNodeSetsTimers(t *testing.T) {
 		{"write_timeout", "slow_reader", func(c *configs.SMPP) { c.WriteTimeout = short }, (*system).neverRead},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			s := startSystem(t, func(o *options) {
+			s := startSystem(t, func(o *node.Options) {
 				tt.set(&o.SMPP)
 				o.Log = slog.New(slog.DiscardHandler) // Logging each PDU would slow down the test.
 			})
@@ -169,7 +170,7 @@ func (s *system) neverRead() (silent time.Time) {
 // submit_sm_resp also contains congestion_state.
 func TestNodeSendsSystemIDAndCongestionState(t *testing.T) {
 	t.Parallel()
-	s := startSystem(t, func(o *options) { o.SMPP.SystemID = "centre-7" })
+	s := startSystem(t, func(o *node.Options) { o.SMPP.SystemID = "centre-7" })
 	e := smpptest.New(t, s.connectFrom("127.0.0.1"))
 	e.Send(&smpp.Bind{Type: smpp.Transmitter, SystemID: "test", Password: password, InterfaceVersion: 0x50})
 	if _, p := e.Expect(smpp.BindTransmitterRespID); p.(*smpp.BindResp).SystemID != "centre-7" {
@@ -188,7 +189,7 @@ func TestNodeSendsSystemIDAndCongestionState(t *testing.T) {
 // This test covers smpp.proxy.required.
 func TestNodeRequiresPROXYHeaders(t *testing.T) {
 	t.Parallel()
-	s := startSystem(t, func(o *options) { o.SMPP.Proxy = configs.Proxy{From: []string{"127.0.0.1"}, Required: true} })
+	s := startSystem(t, func(o *node.Options) { o.SMPP.Proxy = configs.Proxy{From: []string{"127.0.0.1"}, Required: true} })
 	e := smpptest.New(t, s.connectFrom("127.0.0.1"))
 	e.Send(&smpp.EnquireLink{})
 	e.ExpectClosed()
@@ -252,7 +253,7 @@ func TestNodeAsksForCertificates(t *testing.T) {
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			change, cert := withTLS(t, t.TempDir())
-			s := startSystem(t, change, func(o *options) {
+			s := startSystem(t, change, func(o *node.Options) {
 				o.SMPP.TLS.ClientCA, o.SMPP.TLS.Clients, o.SMPP.TLS.Minimum = filepath.Join(dir, "ca"), tt.clients, tt.minimum
 				o.Policy = append(o.Policy, strings.ReplaceAll(certifiedAccount, "HASH", hashOf(t, password))...)
 			})
@@ -272,7 +273,7 @@ func TestNodeAsksForCertificates(t *testing.T) {
 // bindOver binds over TLS and returns the status, or -1 if there is no response.
 func (s *system) bindOver(config *tls.Config, account string) int {
 	s.t.Helper()
-	conn, err := tls.Dial("tcp", s.smppTLSAddr.String(), config)
+	conn, err := tls.Dial("tcp", s.SMPPTLSAddr.String(), config)
 	if err != nil {
 		return -1
 	}

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/configs"
 )
 
@@ -15,7 +16,7 @@ func requestOf(op *adminapi.Spec) string {
 
 func TestOtherSitesReachNoOperationWithoutUsers(t *testing.T) {
 	t.Parallel()
-	guest := userAt(t, startSystem(t).httpAddr.String())
+	guest := userAt(t, startSystem(t).HTTPAddr.String())
 	foreign := guest.with("Sec-Fetch-Site", "cross-site")
 	link, image := foreign.with("Sec-Fetch-Dest", "document"), foreign.with("Sec-Fetch-Dest", "image")
 	for _, op := range adminapi.Specs() {
@@ -64,7 +65,7 @@ func TestNodeThatMayHaveMissedTheFirstUser(t *testing.T) {
 func TestOpenListenerIsAWarningUntilTheFirstUser(t *testing.T) {
 	t.Parallel()
 	for _, configured := range []bool{true, false} {
-		s := startSystem(t, func(o *options) {
+		s := startSystem(t, func(o *node.Options) {
 			if configured {
 				o.HTTP.Proxy = &configs.HTTPProxy{From: []string{"127.0.0.1"}}
 			}
@@ -73,7 +74,7 @@ func TestOpenListenerIsAWarningUntilTheFirstUser(t *testing.T) {
 			return strings.Contains(rootOf(s).expect(200, "GET /v1/problems").body, "SmppbridgeAdminOpen")
 		}
 		want(t, "warning before a proxy's request", warns(), configured)
-		userAt(t, s.httpAddr.String()).with("X-Forwarded-For", "192.0.2.7").expect(200, "GET /v1/status")
+		userAt(t, s.HTTPAddr.String()).with("X-Forwarded-For", "192.0.2.7").expect(200, "GET /v1/status")
 		s.eventually("the warning appears", warns)
 		want(t, "/readyz has a warning", rootOf(s).expect(200, "GET /readyz").field("warning") != "<nil>", false)
 		rootOf(s).add("a", "admin", true)

@@ -43,6 +43,7 @@ var phraseSources = []struct {
 	{"bridge/policy_handover.go", false},
 	{"bridge/accounts/*.go", false},
 	{"cmd/smppbridged/*.go", false},
+	{"cmd/smppbridged/internal/node/*.go", false},
 	{"cmd/smppbridged/internal/access/*.go", false},
 	{"cmd/smppbridged/internal/drain/drain.go", false},
 	{"cmd/internal/adminapi/connect.go", false},

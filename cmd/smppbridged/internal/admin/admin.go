@@ -50,6 +50,7 @@ import (
 	"smppbridge/cmd/smppbridged/internal/kept"
 	"smppbridge/cmd/smppbridged/internal/loglevel"
 	"smppbridge/cmd/smppbridged/internal/lookup"
+	"smppbridge/cmd/smppbridged/internal/notify"
 	"smppbridge/cmd/smppbridged/internal/policychange"
 	"smppbridge/cmd/smppbridged/internal/problems"
 	"smppbridge/cmd/smppbridged/internal/upload"
@@ -76,6 +77,7 @@ type Server struct {
 	Ready    func() error           // nil if a message would be accepted now
 	Policy   func() *configs.Policy // the policy in use, or an empty one
 	Ending   <-chan struct{}        // closed when the node begins to stop
+	Dial     notify.Dial            // for the test post
 
 	// These fields are set from the stage Opened.
 	Store    *store.Store

@@ -102,7 +102,7 @@ func (s *Server) testNotification(r request, _ empty) (empty, error) {
 	if s.Config.Notify.URLFile == "" {
 		return empty{}, policychange.Refuse(http.StatusConflict, "", "no_robot")
 	}
-	if err := notify.Test(r.Context(), s.Config.Notify, s.Config.NodeID); err != nil {
+	if err := notify.Test(r.Context(), s.Config.Notify, s.Dial, s.Config.NodeID); err != nil {
 		return empty{}, policychange.Refuse(http.StatusBadGateway, "", "robot_failed", err.Error())
 	}
 	return empty{}, nil

@@ -69,6 +69,7 @@ type Options struct {
 	Log      *slog.Logger
 	Metrics  prometheus.Registerer
 	Every    time.Duration // length of a round (default: 10 s)
+	Dial     Dial
 }
 
 // A Notifier posts the changes of the serious problems.
@@ -83,7 +84,7 @@ type Notifier struct {
 func New(o Options) *Notifier {
 	return &Notifier{
 		opts: o, words: languageOf(o.Config),
-		post: func(ctx context.Context, text string) error { return post(ctx, o.Config, text) },
+		post: func(ctx context.Context, text string) error { return post(ctx, o.Config, o.Dial, text) },
 		failing: promauto.With(o.Metrics).NewGauge(prometheus.GaugeOpts{
 			Name: "smppbridge_notify_failing", Help: "1 if the last post to the chat group failed."}),
 	}
@@ -99,9 +100,9 @@ func heading(words *wording.Language, node string) string {
 }
 
 // Test posts a test from any node.
-func Test(ctx context.Context, cfg configs.Notify, node string) error {
+func Test(ctx context.Context, cfg configs.Notify, dial Dial, node string) error {
 	words := languageOf(cfg)
-	return post(ctx, cfg, heading(words, node)+"\n\n"+words.Text("notify.test"))
+	return post(ctx, cfg, dial, heading(words, node)+"\n\n"+words.Text("notify.test"))
 }
 
 // A term holds what one leader knows about the group.

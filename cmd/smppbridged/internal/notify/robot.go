@@ -10,6 +10,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"net"
 	"net/http"
 	"strconv"
 	"time"
@@ -21,12 +22,15 @@ import (
 
 const answerWithin = 10 * time.Second
 
+// Dial makes the connections to the robot. Nil means a net.Dialer.
+type Dial func(ctx context.Context, network, addr string) (net.Conn, error)
+
 // An uncertainError is the error of a post that the group may have got.
 type uncertainError struct{ error }
 
 // post sends a text to the robot. It reads the robot's file each time, so a new URL needs no
 // restart. Its errors quote neither the URL nor the answer, which can repeat the URL.
-func post(ctx context.Context, cfg configs.Notify, text string) error {
+func post(ctx context.Context, cfg configs.Notify, dial Dial, text string) error {
 	robot, err := nodefiles.NotifyRobot(cfg)
 	if err != nil {
 		return err
@@ -35,7 +39,7 @@ func post(ctx context.Context, cfg configs.Notify, text string) error {
 	if err != nil {
 		return err
 	}
-	client := httpcall.New(httpcall.Config{Proxy: proxy, Timeout: answerWithin})
+	client := httpcall.New(httpcall.Config{Proxy: proxy, Dial: dial, Timeout: answerWithin})
 	defer client.CloseIdleConnections()
 	req, err := newRequest(ctx, robot, text, time.Now())
 	if err != nil {

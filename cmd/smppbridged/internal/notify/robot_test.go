@@ -92,7 +92,7 @@ func TestPost(t *testing.T) {
 		if err := os.WriteFile(file, []byte(content), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		err := post(t.Context(), configs.Notify{URLFile: file}, "smppbridge \"余额\" & <b>")
+		err := post(t.Context(), configs.Notify{URLFile: file}, nil, "smppbridge \"余额\" & <b>")
 		if got := fmt.Sprint(err); (err == nil) != (want == "") || !strings.Contains(got, want) || strings.Contains(got, "private") {
 			t.Errorf("file %q: error = %v; want %q and no secret", content, err, want)
 		}

@@ -10,36 +10,41 @@ import (
 // is closed, so the server sees no error.
 type listener struct {
 	systemd  Notifier
+	open     func(network, addr string) (net.Listener, error)
 	name     string // name in systemd's file descriptor store (see storeName)
 	addr     net.Addr
 	idle     chan struct{} // closed once the listener has stopped accepting for good
 	idleOnce sync.Once
 
 	mu      sync.Mutex
-	changed sync.Cond        // signals a change of the fields below
-	socket  *net.TCPListener // nil while suspended or stopped (guarded by mu)
-	stopped bool             // the port is never reopened (guarded by mu)
-	drained bool             // the port stays closed until SetDrained(false) (guarded by mu)
-	closed  bool             // guarded by mu
+	changed sync.Cond    // signals a change of the fields below
+	socket  net.Listener // nil while suspended or stopped (guarded by mu)
+	stopped bool         // the port is never reopened (guarded by mu)
+	drained bool         // the port stays closed until SetDrained(false) (guarded by mu)
+	closed  bool         // guarded by mu
 }
 
 // listenLocked opens a listening socket. It passes a copy of the file descriptor to systemd,
 // which keeps the port open during a restart.
 func (l *listener) listenLocked(addr string) error {
-	var config net.ListenConfig
-	// Multipath TCP is disabled, because Notifier.discard relies on how shutdown(2) closes a
-	// plain TCP port.
-	config.SetMultipathTCP(false)
-	socket, err := config.Listen(context.Background(), "tcp", addr)
+	socket, err := l.open("tcp", addr)
 	if err != nil {
 		return err
 	}
-	l.socket = socket.(*net.TCPListener)
+	l.socket = socket
 	if l.name != "" {
 		withFD(l.socket, func(fd int) { l.systemd.Notify("FDSTORE=1\nFDNAME="+l.name, fd) })
 	}
 	l.changed.Broadcast()
 	return nil
+}
+
+func openSocket(network, addr string) (net.Listener, error) {
+	var config net.ListenConfig
+	// Multipath TCP is disabled, because Notifier.discard relies on how shutdown(2) closes a
+	// plain TCP port.
+	config.SetMultipathTCP(false)
+	return config.Listen(context.Background(), network, addr)
 }
 
 func (l *listener) Addr() net.Addr { return l.addr }
@@ -59,7 +64,7 @@ func (l *listener) Accept() (net.Conn, error) {
 }
 
 // awaitSocket waits until the port is open. It returns nil after Close.
-func (l *listener) awaitSocket() *net.TCPListener {
+func (l *listener) awaitSocket() net.Listener {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for l.socket == nil && !l.closed {

@@ -13,25 +13,27 @@ import (
 // Listeners opens TCP listeners and gives systemd a copy of each socket. The copy keeps the
 // port open during a restart. New connections then wait until the next process accepts them.
 type Listeners struct {
+	// Open replaces the sockets of the operating system. It is optional; set it before Listen.
+	Open func(network, addr string) (net.Listener, error)
+
 	systemd Notifier
 
 	mu sync.Mutex
 	// inherited holds the sockets of the previous process that Listen has not taken yet. The
 	// keys come from storeName. The field is guarded by mu.
-	inherited map[string]*net.TCPListener
+	inherited map[string]net.Listener
 	open      []*listener // guarded by mu
 }
 
 // NewListeners takes ownership of the files that systemd passed to the process. It keeps the
 // sockets that listen on one of the configured addresses, and closes the others.
 func NewListeners(systemd Notifier, files []*os.File, addrs ...string) *Listeners {
-	s := &Listeners{systemd: systemd, inherited: make(map[string]*net.TCPListener)}
+	s := &Listeners{systemd: systemd, inherited: make(map[string]net.Listener)}
 	for _, file := range files {
 		name := file.Name()
-		l, _ := net.FileListener(file) // After an error, l is nil and the socket is discarded.
+		socket, _ := net.FileListener(file) // After an error, the socket is nil and is discarded.
 		file.Close()
-		socket, _ := l.(*net.TCPListener)
-		if socket != nil && isListening(socket) && slices.ContainsFunc(addrs, func(a string) bool { return storeName(a) == name }) {
+		if isListening(socket) && slices.ContainsFunc(addrs, func(a string) bool { return storeName(a) == name }) {
 			s.inherited[name] = socket
 		} else {
 			systemd.discard(name, socket)
@@ -82,7 +84,10 @@ func (s *Listeners) ClosePorts() {
 // Listen returns a listener on addr. It uses the inherited socket if there is one. Closing the
 // listener does not close systemd's copy.
 func (s *Listeners) Listen(addr string) (net.Listener, error) {
-	l := &listener{systemd: s.systemd, name: storeName(addr), idle: make(chan struct{})}
+	l := &listener{systemd: s.systemd, open: s.Open, name: storeName(addr), idle: make(chan struct{})}
+	if l.open == nil {
+		l.open = openSocket
+	}
 	l.changed.L = &l.mu
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -125,7 +130,7 @@ func (s *Listeners) all() []*listener {
 }
 
 // discard closes a socket and systemd's copy of it. The socket may be nil.
-func (n Notifier) discard(name string, socket *net.TCPListener) {
+func (n Notifier) discard(name string, socket net.Listener) {
 	if socket != nil {
 		// systemd closes its copy only after a delay. On Linux, shutdown(2) makes all copies
 		// stop listening immediately. The port can then be reopened without waiting for
@@ -140,16 +145,20 @@ func (n Notifier) discard(name string, socket *net.TCPListener) {
 
 // isListening reports whether an inherited socket still accepts connections. systemd can pass
 // on a dead socket if the previous process crashed in the middle of Notifier.discard.
-func isListening(socket *net.TCPListener) bool {
+func isListening(socket net.Listener) bool {
 	var on int
 	withFD(socket, func(fd int) { on, _ = syscall.GetsockoptInt(fd, syscall.SOL_SOCKET, syscall.SO_ACCEPTCONN) })
 	return on > 0
 }
 
-// withFD passes the socket's descriptor to the callback, unless the socket is closed.
+// withFD passes the socket's descriptor to the callback, if it is an open TCP socket.
 // File().Fd() is not suitable, because it can make the socket blocking.
-func withFD(socket *net.TCPListener, use func(fd int)) {
-	if raw, err := socket.SyscallConn(); err == nil {
+func withFD(socket net.Listener, use func(fd int)) {
+	tcp, ok := socket.(*net.TCPListener)
+	if !ok {
+		return
+	}
+	if raw, err := tcp.SyscallConn(); err == nil {
 		_ = raw.Control(func(fd uintptr) { use(int(fd)) })
 	}
 }

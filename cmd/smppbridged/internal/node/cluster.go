@@ -1,0 +1,121 @@
+package node
+
+import (
+	"context"
+	"fmt"
+	"path/filepath"
+
+	"smppbridge/cluster"
+	"smppbridge/cluster/gather"
+	"smppbridge/cmd/smppbridged/internal/drain"
+	"smppbridge/store"
+)
+
+// clusterConfig converts the node's options into the settings of package cluster.
+func clusterConfig(n *Node) cluster.Config {
+	c := n.opts.Cluster
+	cfg := cluster.Config{
+		NodeID:    n.opts.NodeID,
+		Dir:       filepath.Join(n.opts.DataDir, RaftName),
+		Addr:      c.Listen,
+		Bootstrap: c.Bootstrap,
+		ClusterID: c.ClusterID,
+		Insecure:  c.Insecure,
+		Log:       n.log,
+		Fatal:     func(err error) { n.Fail("cluster", err) },
+
+		PreferStoredID: n.opts.DefaultID,
+		MaxLogAge:      c.LogAge.Std(),
+		SegmentBytes:   n.opts.SegmentBytes,
+		DataDirs:       []string{n.opts.DataDir},
+
+		HeartbeatTimeout:   n.opts.RaftTimeout,
+		ElectionTimeout:    n.opts.RaftTimeout,
+		LeaderLeaseTimeout: n.opts.RaftTimeout,
+	}
+	if c.Advertise != "" {
+		cfg.Addr, cfg.Listen = c.Advertise, c.Listen
+	}
+	if n.Journal != nil {
+		cfg.DataDirs = append(cfg.DataDirs, filepath.Join(n.opts.DataDir, JournalName))
+	}
+	if c.HoldVersion {
+		cfg.Version = max(n.Store.ClusterVersion(), store.FirstReleaseVersion)
+	}
+	return cfg
+}
+
+// startCluster opens the cluster port and the Raft log. If the node has data or bootstraps a
+// cluster, it takes part in Raft immediately.
+func (n *Node) startCluster(context.Context) error {
+	cfg := clusterConfig(n)
+	if err := n.clockSources(&cfg); err != nil {
+		return err
+	}
+	if err := n.clusterTLS(&cfg); err != nil {
+		return err
+	}
+	applied, _ := n.Store.Applied()
+	started, err := n.opts.Host.startCluster(cfg, n.Store)
+	if err != nil {
+		return err
+	}
+	n.Cluster, n.opts.NodeID = started, started.ID()
+	n.Teardown.AddSlow("cluster", raftWithin, teardownWithin, n.Cluster.Shutdown)
+	n.Teardown.Add("leave", leaveWithin, n.leave)
+	n.Registry.MustRegister(newClusterCollector(started, n.Store))
+	n.Drainer = drain.New(drain.Config{Cluster: started, Store: n.Store, Ready: n.Ready, Log: n.log})
+	n.Registry.MustRegister(n.Drainer.Metric())
+	n.audit.Open(n.Cluster, n.Store)
+	n.admin.guard.Attach(n.Store, started, started.Now, func() bool { return applied == 0 || n.admin.awaitsVote() })
+	n.problems = newProblemMonitor(n)
+	n.markOpened()
+	return nil
+}
+
+// stepDown hands over leadership if this node is the leader.
+func (n *Node) stepDown(ctx context.Context) error {
+	if !n.Cluster.IsLeader() {
+		return nil
+	}
+	return n.Cluster.StepDown(ctx)
+}
+
+// leave removes the node from its cluster if an operator has requested the removal. It runs
+// late in the shutdown. By then the SMPP sessions have ended, and the ESMEs' last
+// acknowledgements are committed.
+func (n *Node) leave(ctx context.Context) error {
+	select {
+	case <-n.leaving:
+	default:
+		return nil
+	}
+	defer close(n.left)
+	if err := n.Cluster.Leave(ctx); err != nil {
+		n.leaveErr = fmt.Errorf("%w; %w", err, errLeave)
+		return n.leaveErr
+	}
+	n.log.InfoContext(ctx, "left the cluster", "node", n.opts.NodeID)
+	return nil
+}
+
+// requestLeave makes the node stop and leave its cluster. It waits for the result.
+func (n *Node) requestLeave(ctx context.Context) error {
+	n.leaves.Do(func() { close(n.leaving) })
+	select {
+	case <-ctx.Done():
+		return ctx.Err()
+	case <-n.left:
+		return n.leaveErr
+	}
+}
+
+// allNodes returns the transport and the member list that are needed to query every node.
+func (n *Node) allNodes() gather.Nodes {
+	return gather.Nodes{Transport: n.Cluster, Self: n.opts.NodeID, Members: func() (ids []string) {
+		for _, m := range n.Cluster.Members() {
+			ids = append(ids, m.ID)
+		}
+		return ids
+	}}
+}

@@ -1,0 +1,36 @@
+package node
+
+import (
+	"context"
+
+	"smppbridge/bridge/dispatch"
+	"smppbridge/cmd/smppbridged/internal/fitness"
+	"smppbridge/cmd/smppbridged/internal/policychange"
+)
+
+func newFitnessMonitor(n *Node) *fitness.Monitor {
+	return fitness.New(fitness.Options{
+		Config: &n.opts.Node, CallbackSecret: n.opts.CallbackSecret, Credentials: n.opts.Credentials,
+		API: n.Sender, Cluster: n.Cluster, Policy: n.PolicyInUse.Load, MayLead: n.mayLead,
+		Log: n.log, Registerer: n.Registry,
+		Routes: func() []dispatch.RouteStatus {
+			routes, _ := n.Bridge.Routes()
+			return routes
+		},
+		Hold: func(ctx context.Context, f func() error) error { return n.Bridge.Hold(ctx, f) },
+		Ask: func(ctx context.Context, member string, req fitness.Request) (*fitness.Report, error) {
+			return policychange.AskFitness(ctx, n.Cluster, member, req)
+		},
+	})
+}
+
+// mayLead reports whether this node would keep the leadership. A node hands it over again if it
+// drains, stops, cannot use the policy or has a wrong clock.
+func (n *Node) mayLead() bool {
+	select {
+	case <-n.ending:
+		return false
+	default:
+		return n.Ready() == nil && n.Cluster.ClockFault() == nil
+	}
+}

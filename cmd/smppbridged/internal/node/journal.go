@@ -1,0 +1,215 @@
+package node
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"smppbridge/bridge/billing"
+	"smppbridge/bridge/policy"
+	"smppbridge/bridge/refusal"
+	"smppbridge/cluster"
+	"smppbridge/cmd/internal/refusals"
+	"smppbridge/cmd/smppbridged/internal/service"
+	"smppbridge/configs"
+	"smppbridge/smpp"
+	"smppbridge/store"
+	"smppbridge/store/journal"
+	"smppbridge/store/journal/forget"
+	"smppbridge/store/journal/refused"
+	"smppbridge/store/journal/shares"
+)
+
+// AttachJournal opens the node's journal, which keeps the history of each message. The store
+// then reports every step of a message, such as an API call or a receipt, to the journal.
+//
+// AttachJournal returns nil if the journal is disabled. The caller must have checked that no
+// other process uses the data directory.
+func AttachJournal(node *configs.Node, st *store.Store, cfg journal.Config) (*journal.Journal, error) {
+	if !node.Journal.Enabled {
+		return nil, nil
+	}
+	cfg.Dir, cfg.Retention = filepath.Join(node.DataDir, JournalName), node.Journal.Retention.Std()
+	j, err := journal.Open(cfg)
+	if err == nil {
+		store.ReportSteps(st, node.Journal.Texts, j.Append)
+	}
+	return j, err
+}
+
+// startJournal opens the journal and starts copying the recorded steps into the journal's
+// database. The returned function copies the remaining steps and closes the journal. Its
+// context limits the time for this copying. Call the function before closing the store.
+func (n *Node) startJournal() (stop func(context.Context) error, err error) {
+	if n.Journal, err = AttachJournal(&n.opts.Node, n.Store, n.journalConfig()); n.Journal == nil {
+		return func(context.Context) error { return nil }, err
+	}
+	ctx, cancel := context.WithCancel(context.Background())
+	monitor := shares.NewMonitor(n.Journal, n.log, n.Registry)
+	var running errgroup.Group
+	running.Go(func() error { return n.Journal.Run(ctx) })
+	running.Go(func() error { return monitor.Run(ctx) })
+	return func(last context.Context) error {
+		cancel()
+		err := running.Wait()
+		n.copying.Wait()
+		_ = n.Journal.Sync(last) // Any steps left over are copied at the next start.
+		return errors.Join(err, n.Journal.Close())
+	}, nil
+}
+
+func (n *Node) journalConfig() journal.Config {
+	prices := billing.NewPrices(n.Store)
+	cfg := journal.Config{
+		Log:        n.log,
+		Registerer: n.Registry,
+		Outboxes:   n.Store,
+		Cluster:    n.Store,
+		Hidden:     forget.Hidden(n.Store),
+		Reserve:    cluster.DefaultMinFreeBytes,
+		Cost: func(version uint64, template, route string, segments int) (int64, error) {
+			cost, err := prices.Cost(version, template, route, segments)
+			return int64(cost), err
+		},
+		Free:         prices.Free,
+		FailsWith000: prices.FailsWith000,
+		Now: func() time.Time {
+			if !n.opened.Load() {
+				return time.Now()
+			}
+			return n.Cluster.Now()
+		},
+		ClockFault: func() error {
+			if !n.opened.Load() {
+				return nil
+			}
+			return n.Cluster.ClockFault()
+		},
+	}
+	if n.opts.Journal.Texts {
+		cfg.Text = (&journalTexts{store: n.Store}).text
+	}
+	return cfg
+}
+
+// journalTexts converts message texts to UTF-8 for the journal. No lock is needed, because the
+// journal converts only one text at a time.
+type journalTexts struct {
+	store     *store.Store
+	version   uint64
+	alphabets map[string]smpp.Alphabet // default alphabet of each system_id, cached for one policy version
+}
+
+// text returns a message's text, or its template parameters if it has no text. Long messages
+// and their parts are stored in the ESME's encoding, so they are decoded here. If decoding
+// fails, the result is the quoted raw bytes.
+func (t *journalTexts) text(s *store.Step) string {
+	if s.Parts == 0 {
+		return cmp.Or(s.Text, s.Params)
+	}
+	if t.version != s.PolicyVersion && t.load(s.PolicyVersion) != nil {
+		return strconv.QuoteToASCII(s.Text)
+	}
+	text, err := policy.DecodeJoined(s.DataCoding, t.alphabets[s.Account], s.Text)
+	if err != nil {
+		return strconv.QuoteToASCII(s.Text)
+	}
+	return text
+}
+
+func (t *journalTexts) load(version uint64) error {
+	stored, err := t.store.PolicyVersion(version)
+	if err != nil {
+		return err
+	}
+	doc, err := configs.ParseStoredPolicy("policy", stored.Doc)
+	if err != nil {
+		return err
+	}
+	t.version, t.alphabets = version, map[string]smpp.Alphabet{}
+	for _, a := range doc.Accounts {
+		t.alphabets[a.SystemID] = policy.AlphabetNamed(a.DefaultAlphabet)
+	}
+	return nil
+}
+
+// startCopies starts a goroutine that fills the gaps in this node's journal (message history).
+// The goroutine copies the missing messages from other nodes, and runs until this node stops.
+func (n *Node) startCopies(context.Context) error {
+	if n.Journal == nil {
+		return nil
+	}
+	n.copies = journal.NewCopies(n.Journal, n.Cluster, func() (others []string) {
+		for _, m := range n.Cluster.Members() {
+			if m.ID != n.opts.NodeID {
+				others = append(others, m.ID)
+			}
+		}
+		return others
+	})
+	ctx, cancel := context.WithCancel(context.Background())
+	go func() { <-n.ending; cancel() }()
+	n.copying.Go(func() {
+		if err := n.copies.Run(ctx); err != nil {
+			n.Fail("journal copies", err)
+		}
+	})
+	return nil
+}
+
+// newRefusedLog creates the log of refused submits. If the journal (the message history) is
+// disabled, the log stores nothing.
+func (n *Node) newRefusedLog() *refused.Log {
+	o := refused.Options{Nodes: n.allNodes(), Hidden: n.isForgotten, Log: n.log, Now: n.Cluster.Now, Reserve: cluster.DefaultMinFreeBytes}
+	if n.Journal != nil {
+		o.Path = filepath.Join(n.opts.DataDir, JournalName, "refused.db")
+	}
+	o.Counter = n.tally
+	return refused.New(o)
+}
+
+// newTally creates the sums of the refused submits.
+func (n *Node) newTally() *refusals.Tally {
+	started := time.Now()
+	silent := func(node string) bool {
+		const twoPolls = 2 * cluster.DefaultPulseInterval
+		return slices.ContainsFunc(n.Cluster.Members(), func(m cluster.Member) bool {
+			return m.ID == node && (m.Heard > twoPolls || m.Heard < 0 && time.Since(started) > twoPolls)
+		})
+	}
+	return refusals.New(n.allNodes(), silent, n.Cluster.Now)
+}
+
+// noteReply records an incoming message for the console's page of its phone.
+func (n *Node) noteReply(account, phone, choice string) {
+	n.Refused.Add(refusal.Submit{At: n.Cluster.Now(), Account: account, Phone: phone, Reason: refused.ReasonReply, Detail: choice})
+}
+
+func (n *Node) isForgotten(phone string, at time.Time) bool {
+	return n.Journal != nil && n.Journal.Hides(phone, at)
+}
+
+// runBesideBridge runs the log of refused submits, and the eraser of phone numbers if the node
+// has a journal. The returned function stops them and waits for their last writes.
+func (n *Node) runBesideBridge() (stop func()) {
+	stopLog := service.Background(func(ctx context.Context) {
+		if err := n.Refused.Run(ctx); err != nil {
+			n.log.Error("the last refused submits were not stored", "err", err)
+		}
+	})
+	if n.Journal == nil {
+		return stopLog.Wait
+	}
+	n.eraser = &forget.Eraser{Store: n.Store, Cluster: n.Cluster, Journal: n.Journal, EraseRefused: n.Refused.Erase, Log: n.log, Registerer: n.Registry}
+	stopEraser := service.Background(n.eraser.Run)
+	return func() {
+		stopEraser.Wait()
+		stopLog.Wait()
+	}
+}

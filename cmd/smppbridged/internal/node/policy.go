@@ -1,0 +1,83 @@
+package node
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/policytext"
+	"smppbridge/cmd/smppbridged/internal/policychange"
+	"smppbridge/store"
+)
+
+// errPolicyRaced is returned when another policy version was committed first.
+var errPolicyRaced = errors.New("the policy was changed in the meantime")
+
+// seedPolicy applies the policy file at startup. See [policychange.Follower.Seed].
+func (n *Node) seedPolicy(ctx context.Context) error {
+	n.PolicyFile = &policychange.Follower{
+		Config: n.opts.Node, Store: n.Store, Cluster: n.Cluster, Log: n.log, Blocked: policychange.NewBlockedGauge(n.Registry),
+		Commit: n.commitPolicy,
+	}
+	return n.await(ctx, "a leader to commit the policy", func(ctx context.Context) error {
+		ctx, cancel := context.WithTimeout(ctx, syncWithin)
+		defer cancel()
+		if err := n.Cluster.Sync(ctx); err != nil {
+			return err
+		}
+		if n.HasChangedDevPolicy() {
+			return n.keepDevPolicy(ctx)
+		}
+		return n.PolicyFile.Seed(ctx, n.opts.Policy)
+	})
+}
+
+// commitPolicy commits a policy version and waits until this node has applied it. It returns
+// errPolicyRaced if put.Base is no longer the current version.
+func (n *Node) commitPolicy(ctx context.Context, put *store.PutPolicy) error {
+	res, err := n.Cluster.Propose(ctx, put)
+	if err != nil {
+		if !errors.Is(err, store.ErrNotProposed) {
+			auditPolicyFile(ctx, n, put, "outcome unknown")
+		}
+		return fmt.Errorf("put policy: %w", err)
+	}
+	if r, ok := res.(*store.PolicyResult); !ok || !r.OK {
+		return fmt.Errorf("put policy: %w", errPolicyRaced)
+	}
+	auditPolicyFile(ctx, n, put, "")
+	// Propose returns when the leader has applied the command. Wait for this node's store too.
+	return n.Cluster.Sync(ctx)
+}
+
+// auditPolicyFile writes an audit entry for a policy version that came from the policy file.
+// Call it after the commit. Several nodes can propose the same change, and only the commit
+// shows which node succeeded.
+func auditPolicyFile(ctx context.Context, n *Node, put *store.PutPolicy, failed string) {
+	if n.PolicyFile.Config.Policy.Follow {
+		n.audit.Record(ctx, adminapi.AuditEntry{
+			By: "[file on " + put.Author + "]", Action: "apply policy file", Target: fmt.Sprint("version=", put.Base+1), Failed: failed,
+		})
+	}
+}
+
+// devFlagsAuthor is the author of a version that the flags have edited. It counts as an operator,
+// so the next start keeps that version too.
+const devFlagsAuthor = policychange.OperatorPrefix + "[flags of dev]"
+
+// HasChangedDevPolicy reports whether the dev command finds a policy that is not its built-in one.
+func (n *Node) HasChangedDevPolicy() bool {
+	cur := n.Store.Policy()
+	return n.opts.AmendPolicy != nil && cur.Version != 0 && cur.Author != n.opts.NodeID
+}
+
+// keepDevPolicy keeps the policy in force, with the changes that the flags ask for.
+func (n *Node) keepDevPolicy(ctx context.Context) error {
+	cur := n.Store.Policy()
+	doc := n.opts.AmendPolicy(cur.Doc)
+	if policytext.Same(cur.Doc, doc) {
+		return nil
+	}
+	return n.commitPolicy(ctx, &store.PutPolicy{Base: cur.Version, Doc: doc, Author: devFlagsAuthor})
+}
