@@ -27,7 +27,7 @@ func BenchmarkPropose(b *testing.B) {
 }
 
 func benchmarkPropose(b *testing.B, messages, lanes int) {
-	s := newTestNode(b, func(c *Config) { c.MaxWaitingBytes = 64 << 20 })
+	s := newTestNode(b, func(c *Config) { c.MaxWaitingBytes, c.SegmentBytes = 64<<20, DefaultSegmentBytes })
 	s.start()
 	before := s.node.Figures()
 	batch := group(messages)

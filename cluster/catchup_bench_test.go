@@ -32,7 +32,7 @@ func BenchmarkCatchUp(b *testing.B) {
 		}
 	}
 	for range b.N {
-		c := clustertest.New(b, 3, func(cfg *cluster.Config) { asInProduction(cfg); cfg.SegmentBytes, cfg.MaxLogBytes = 4<<20, 16<<20 })
+		c := clustertest.New(b, 3, func(cfg *cluster.Config) { cfg.SegmentBytes, cfg.MaxLogBytes = 4<<20, 16<<20 })
 		away := (c.Leader() + 1) % 3
 		c.Stop(away)
 		leader := c.Leader()

@@ -7,6 +7,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"smppbridge/cluster/raftlog"
+	"smppbridge/cluster/testdata/faketime"
 	"smppbridge/store"
 )
 
@@ -66,77 +67,80 @@ func TestAcceptIsAnsweredBeforeTheCommit(t *testing.T) {
 // When Propose returns for a command such as NodeUp, the leader's store already shows the
 // change. No call of Sync is needed.
 func TestProposalsAreSeenWhenAnswered(t *testing.T) {
-	t.Parallel()
-	s := newTestNode(t, nil)
-	s.start()
-	ctx, cancel := context.WithTimeout(context.Background(), waitTimeout)
-	defer cancel()
-	stop := make(chan struct{})
-	ended := make(chan struct{})
-	// Add background load, so that Accept and NodeUp commands share transactions.
-	go func() {
-		defer close(ended)
-		for seq := uint64(1); ; seq++ {
-			select {
-			case <-stop:
-				return
-			default:
+	faketime.Test(t, func(t *testing.T) {
+		s := newTestNode(t, nil)
+		s.start()
+		ctx, cancel := context.WithTimeout(context.Background(), waitTimeout)
+		defer cancel()
+		stop := make(chan struct{})
+		ended := make(chan struct{})
+		// Add background load, so that Accept and NodeUp commands share transactions.
+		go func() {
+			defer close(ended)
+			for seq := uint64(1); ; seq++ {
+				select {
+				case <-stop:
+					return
+				default:
+				}
+				if _, err := propose(ctx, s.node, seq, text(seq)); err != nil {
+					t.Error(err)
+					return
+				}
 			}
-			if _, err := propose(ctx, s.node, seq, text(seq)); err != nil {
-				t.Error(err)
-				return
+		}()
+		for i := uint64(1); i <= 200; i++ {
+			if _, err := s.node.Propose(ctx, &store.NodeUp{Node: "n9", Incarnation: i}); err != nil {
+				t.Fatal(err)
+			}
+			if got := s.store.Nodes()["n9"]; got != i {
+				t.Fatalf("stored incarnation = %d, want %d", got, i)
 			}
 		}
-	}()
-	for i := uint64(1); i <= 200; i++ {
-		if _, err := s.node.Propose(ctx, &store.NodeUp{Node: "n9", Incarnation: i}); err != nil {
-			t.Fatal(err)
-		}
-		if got := s.store.Nodes()["n9"]; got != i {
-			t.Fatalf("stored incarnation = %d, want %d", got, i)
-		}
-	}
-	close(stop)
-	<-ended
+		close(stop)
+		<-ended
+	})
 }
 
 // An Accept command reaches the state file even if no other command follows and no caller
 // waits.
 func TestAcceptIsSeenSoon(t *testing.T) {
-	t.Parallel()
-	s := newTestNode(t, nil)
-	s.start()
-	ctx, cancel := context.WithTimeout(context.Background(), waitTimeout)
-	defer cancel()
-	for seq := uint64(1); seq <= 20; seq++ {
-		n, err := propose(ctx, s.node, seq, text(seq))
-		if err != nil {
-			t.Fatal(err)
+	faketime.Test(t, func(t *testing.T) {
+		s := newTestNode(t, nil)
+		s.start()
+		ctx, cancel := context.WithTimeout(context.Background(), waitTimeout)
+		defer cancel()
+		for seq := uint64(1); seq <= 20; seq++ {
+			n, err := propose(ctx, s.node, seq, text(seq))
+			if err != nil {
+				t.Fatal(err)
+			}
+			eventually(t, "an accepted message in the store", func() bool { return s.store.LastNumber() >= n })
 		}
-		eventually(t, "an accepted message in the store", func() bool { return s.store.LastNumber() >= n })
-	}
+	})
 }
 
 // After Shutdown, the state file contains every command that has returned a result.
 func TestShutdownCommits(t *testing.T) {
-	t.Parallel()
-	s := newTestNode(t, nil)
-	s.start()
-	ctx, cancel := context.WithTimeout(context.Background(), waitTimeout)
-	defer cancel()
-	for seq := uint64(1); seq <= 20; seq++ {
-		if _, err := propose(ctx, s.node, seq, text(seq)); err != nil {
+	faketime.Test(t, func(t *testing.T) {
+		s := newTestNode(t, nil)
+		s.start()
+		ctx, cancel := context.WithTimeout(context.Background(), waitTimeout)
+		defer cancel()
+		for seq := uint64(1); seq <= 20; seq++ {
+			if _, err := propose(ctx, s.node, seq, text(seq)); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if err := s.node.Shutdown(ctx); err != nil {
 			t.Fatal(err)
 		}
-	}
-	if err := s.node.Shutdown(ctx); err != nil {
-		t.Fatal(err)
-	}
-	s.check(1, 20)
-	if err := s.store.Close(); err != nil {
-		t.Fatal(err)
-	}
-	s.node, s.store = nil, nil
+		s.check(1, 20)
+		if err := s.store.Close(); err != nil {
+			t.Fatal(err)
+		}
+		s.node, s.store = nil, nil
+	})
 }
 
 // An Accept command returns its result as soon as it is applied. A later Raft error does not

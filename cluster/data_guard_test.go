@@ -11,6 +11,7 @@ import (
 
 	"smppbridge/cluster"
 	"smppbridge/cluster/clustertest"
+	"smppbridge/cluster/testdata/faketime"
 	"smppbridge/store"
 )
 
@@ -25,7 +26,6 @@ type repairRig struct {
 
 // newRepairRig starts a cluster whose only node is n1.
 func newRepairRig(t *testing.T, version uint64) *repairRig {
-	t.Parallel()
 	r := &repairRig{t: t, logs: map[string]*nodeLog{"n1": {}, "n2": {}, "n3": {}, "n4": {}}}
 	r.Cluster = clustertest.New(t, 1, func(cfg *cluster.Config) {
 		fastPolling(cfg)
@@ -113,9 +113,8 @@ func (r *repairRig) hasAll(place int) {
 }
 
 func TestEmptiedNodeGrantsNoVote(t *testing.T) {
-	t.Parallel()
 	for _, version := range []uint64{3, store.Version} {
-		t.Run(fmt.Sprint("cluster version ", version), func(t *testing.T) {
+		faketime.Run(t, fmt.Sprint("cluster version ", version), func(t *testing.T) {
 			r := newRepairRig(t, version).grow()
 			r.Stop(2)
 			r.accept()
@@ -138,22 +137,24 @@ func TestEmptiedNodeGrantsNoVote(t *testing.T) {
 }
 
 func TestEmptiedNodeWaitsToBeJoined(t *testing.T) {
-	r := newRepairRig(t, store.Version).grow()
-	r.awaitSeenBy(1, "n1")
-	r.Stop(0)
-	r.Empty(0)
-	if err := r.Node(r.Leader()).Join(timeoutContext(t), "n1", r.Peer(0).Addr); !errors.Is(err, cluster.ErrRefused) {
-		t.Errorf("Join of a stopped member = %v, want ErrRefused", err)
-	}
-	r.Start(0)
-	r.awaitLog("no vote until it is joined again", 0)
-	r.awaitLog("a node that has lost data is cut off", 1, 2)
-	index, _ := r.Store(0).Applied()
-	if m, _ := member(r.Node(1), "n1"); m.Voter || index != 0 {
-		t.Errorf("before the join: voter = %t, applied index = %d; want false and 0", m.Voter, index)
-	}
-	r.join("n1", 0)
-	r.hasAll(0)
+	faketime.Test(t, func(t *testing.T) {
+		r := newRepairRig(t, store.Version).grow()
+		r.awaitSeenBy(1, "n1")
+		r.Stop(0)
+		r.Empty(0)
+		if err := r.Node(r.Leader()).Join(timeoutContext(t), "n1", r.Peer(0).Addr); !errors.Is(err, cluster.ErrRefused) {
+			t.Errorf("Join of a stopped member = %v, want ErrRefused", err)
+		}
+		r.Start(0)
+		r.awaitLog("no vote until it is joined again", 0)
+		r.awaitLog("a node that has lost data is cut off", 1, 2)
+		index, _ := r.Store(0).Applied()
+		if m, _ := member(r.Node(1), "n1"); m.Voter || index != 0 {
+			t.Errorf("before the join: voter = %t, applied index = %d; want false and 0", m.Voter, index)
+		}
+		r.join("n1", 0)
+		r.hasAll(0)
+	})
 }
 
 // n3 is stopped and misses a message. n2 loses the same message, because the test restores an
@@ -161,94 +162,99 @@ func TestEmptiedNodeWaitsToBeJoined(t *testing.T) {
 // remembers the log index that n2 reported before the restore. That index shows n2 that it has
 // lost data, so n2 does not vote.
 func TestOldCopyGrantsNoVote(t *testing.T) {
-	r := newRepairRig(t, store.Version).grow()
-	old := r.save(1)
-	r.awaitSeenBy(2, "n2")
-	r.Stop(2)
-	r.accept()
-	r.Crash(0)
-	r.restore(1, old)
-	r.Start(2)
-	if index, term := r.Store(2).Applied(); r.Node(2).AskVote(r.Peer(1), index, term) {
-		t.Fatal("the node with outdated data voted for a node that lacks a message")
-	}
-	r.awaitLog("old copy", 1, 2)
-	r.Stop(2)
-	r.Stop(1)
-	r.Start(1)
-	if err := r.Node(1).Ready(); !errors.Is(err, cluster.ErrOutdated) {
-		t.Errorf("Ready after a restart = %v, want ErrOutdated", err)
-	}
-	r.Start(2)
-	r.Start(0)
-	r.hasAll(1) // n2 catches up without a call of Join
-	awaitVote(t, r.Node(r.Leader()), "n2")
+	faketime.Test(t, func(t *testing.T) {
+		r := newRepairRig(t, store.Version).grow()
+		old := r.save(1)
+		r.awaitSeenBy(2, "n2")
+		r.Stop(2)
+		r.accept()
+		r.Crash(0)
+		r.restore(1, old)
+		r.Start(2)
+		if index, term := r.Store(2).Applied(); r.Node(2).AskVote(r.Peer(1), index, term) {
+			t.Fatal("the node with outdated data voted for a node that lacks a message")
+		}
+		r.awaitLog("old copy", 1, 2)
+		r.Stop(2)
+		r.Stop(1)
+		r.Start(1)
+		if err := r.Node(1).Ready(); !errors.Is(err, cluster.ErrOutdated) {
+			t.Errorf("Ready after a restart = %v, want ErrOutdated", err)
+		}
+		r.Start(2)
+		r.Start(0)
+		r.hasAll(1) // n2 catches up without a call of Join
+		awaitVote(t, r.Node(r.Leader()), "n2")
+	})
 }
 
 func TestOutdatedNodeCanBeRecovered(t *testing.T) {
-	r := newRepairRig(t, store.Version).grow()
-	old := r.save(1)
-	r.awaitSeenBy(2, "n2")
-	r.Crash(0)
-	r.restore(1, old)
-	r.awaitLog("old copy", 1)
-	r.Crash(1)
-	r.Crash(2)
-	recoverNode(t, r.Cluster, 1)
-	r.Start(1)
-	r.Eventually("the recovered node to be ready", func() bool { return r.Node(1).Ready() == nil })
+	faketime.Test(t, func(t *testing.T) {
+		r := newRepairRig(t, store.Version).grow()
+		old := r.save(1)
+		r.awaitSeenBy(2, "n2")
+		r.Crash(0)
+		r.restore(1, old)
+		r.awaitLog("old copy", 1)
+		r.Crash(1)
+		r.Crash(2)
+		recoverNode(t, r.Cluster, 1)
+		r.Start(1)
+		r.Eventually("the recovered node to be ready", func() bool { return r.Node(1).Ready() == nil })
+	})
 }
 
 func TestCopyOfALoneFounderStops(t *testing.T) {
-	r := newRepairRig(t, store.Version)
-	old := r.save(0)
-	r.grow().awaitSeenBy(1, "n1")
-	r.restore(0, old)
-	r.Eventually("the node with outdated data to stop", func() bool { return errors.Is(r.Fatal(0), cluster.ErrOutdated) })
+	faketime.Test(t, func(t *testing.T) {
+		r := newRepairRig(t, store.Version)
+		old := r.save(0)
+		r.grow().awaitSeenBy(1, "n1")
+		r.restore(0, old)
+		r.Eventually("the node with outdated data to stop", func() bool { return errors.Is(r.Fatal(0), cluster.ErrOutdated) })
+	})
 }
 
 func TestCopyBesideTheOriginalIsRefused(t *testing.T) {
-	r := newRepairRig(t, store.Version).grow()
-	r.restore(r.Add(), r.save(2))
-	err := r.Node(0).Join(timeoutContext(t), "n3", r.Peer(3).Addr)
-	if !errors.Is(err, cluster.ErrRefused) || !strings.Contains(err.Error(), "still runs at "+r.Peer(2).Addr) {
-		t.Fatalf("Join = %v, want a refusal that contains the address of the original node", err)
-	}
-	r.Eventually("both nodes to log the conflict", func() bool {
-		const conflict = "two nodes have the same node_id"
-		if r.logs[r.Peer(2).ID].has(conflict) && r.logs[r.Peer(3).ID].has(conflict) {
-			return true
+	faketime.Test(t, func(t *testing.T) {
+		r := newRepairRig(t, store.Version).grow()
+		r.restore(r.Add(), r.save(2))
+		err := r.Node(0).Join(timeoutContext(t), "n3", r.Peer(3).Addr)
+		if !errors.Is(err, cluster.ErrRefused) || !strings.Contains(err.Error(), "still runs at "+r.Peer(2).Addr) {
+			t.Fatalf("Join = %v, want a refusal that contains the address of the original node", err)
 		}
-		// A busy node can miss the leader's notice. Another join sends it again.
-		if r.Node(0).Join(timeoutContext(t), "n3", r.Peer(3).Addr) == nil {
-			t.Fatal("the second Join succeeded")
-		}
-		return false
+		r.Eventually("both nodes to log the conflict", func() bool {
+			const conflict = "two nodes have the same node_id"
+			return r.logs[r.Peer(2).ID].has(conflict) && r.logs[r.Peer(3).ID].has(conflict)
+		})
 	})
 }
 
 func TestOriginalIsCutOffAfterAMove(t *testing.T) {
-	r := newRepairRig(t, store.Version).grow()
-	old := r.save(2)
-	r.Stop(2)
-	r.restore(r.Add(), old)
-	r.join("n3", 3)
-	r.hasAll(3)
-	r.Start(2)
-	r.Eventually("the original node to report ErrOutdated", func() bool { return errors.Is(r.Node(2).Ready(), cluster.ErrOutdated) })
-	r.awaitLog("second node", 0, 2)
-	r.Stop(2)
-	r.hasAll(3)
+	faketime.Test(t, func(t *testing.T) {
+		r := newRepairRig(t, store.Version).grow()
+		old := r.save(2)
+		r.Stop(2)
+		r.restore(r.Add(), old)
+		r.join("n3", 3)
+		r.hasAll(3)
+		r.Start(2)
+		r.Eventually("the original node to report ErrOutdated", func() bool { return errors.Is(r.Node(2).Ready(), cluster.ErrOutdated) })
+		r.awaitLog("second node", 0, 2)
+		r.Stop(2)
+		r.hasAll(3)
+	})
 }
 
 func TestOneNodeWithTwoAddressesIsNoCopy(t *testing.T) {
-	r := newRepairRig(t, store.Version).grow()
-	alias := strings.Replace(r.Peer(2).Addr, ":", ":0", 1)
-	if err := r.Node(0).Join(timeoutContext(t), "n3", alias); err != nil {
-		t.Fatal(err)
-	}
-	r.hasAll(2)
-	if m, _ := member(r.Node(0), "n3"); m.Addr != alias || !m.Voter {
-		t.Errorf("member %+v, want a voter at %s", m, alias)
-	}
+	faketime.Test(t, func(t *testing.T) {
+		r := newRepairRig(t, store.Version).grow()
+		alias := strings.Replace(r.Peer(2).Addr, ":", ":0", 1)
+		if err := r.Node(0).Join(timeoutContext(t), "n3", alias); err != nil {
+			t.Fatal(err)
+		}
+		r.hasAll(2)
+		if m, _ := member(r.Node(0), "n3"); m.Addr != alias || !m.Voter {
+			t.Errorf("member %+v, want a voter at %s", m, alias)
+		}
+	})
 }

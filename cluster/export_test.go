@@ -61,6 +61,3 @@ func (n *Node) Heartbeat(id, addr string, later uint64) (accepted bool, err erro
 	err = n.trans.AppendEntries(raft.ServerID(id), raft.ServerAddress(addr), &req, &resp)
 	return resp.Success, err
 }
-
-// SnapshotGrace is how long the log is surely kept for the receiver of a snapshot.
-const SnapshotGrace = snapshotGrace

@@ -14,65 +14,75 @@ import (
 	"github.com/hashicorp/raft"
 
 	"smppbridge/cluster/mesh"
+	"smppbridge/cluster/testdata/faketime"
 	"smppbridge/store"
 )
 
 // Until a new node joins a cluster, it accepts connections from any cluster. After joining, the
 // node closes the connections from other clusters and refuses further ones.
 func TestJoinClosesConnectionsOfOtherClusters(t *testing.T) {
-	s, other := pair(t)
-	stranger, err := mesh.Listen(mesh.Options{
-		Node: "x1", Self: func() mesh.Identity {
-			return mesh.Identity{Node: "x1", Cluster: "theirs", Epoch: 1, Lineage: store.Lineage{9}}
-		},
-		Addr: "127.0.0.1:0", HeartbeatTimeout: waitTimeout, Log: slog.New(slog.DiscardHandler),
-		Peers:   map[raft.ServerID]raft.ServerAddress{"n2": raft.ServerAddress(other.node.Addr())},
-		Servers: func() []raft.Server { return nil },
+	faketime.Test(t, func(t *testing.T) {
+		s, other := pair(t)
+		l, err := faketime.Listen("127.0.0.1:0")
+		if err != nil {
+			t.Fatal(err)
+		}
+		stranger, err := mesh.Listen(mesh.Options{
+			Node: "x1", Self: func() mesh.Identity {
+				return mesh.Identity{Node: "x1", Cluster: "theirs", Epoch: 1, Lineage: store.Lineage{9}}
+			},
+			Addr: l.Addr().String(), Listener: l, Dial: faketime.Dial,
+			HeartbeatTimeout: waitTimeout, Log: slog.New(slog.DiscardHandler),
+			Peers:   map[raft.ServerID]raft.ServerAddress{"n2": raft.ServerAddress(other.node.Addr())},
+			Servers: func() []raft.Server { return nil },
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer stranger.Close()
+		ctx, cancel := context.WithTimeout(t.Context(), waitTimeout)
+		defer cancel()
+		ask := func() error { _, err := stranger.Ask(ctx, "n2", "greeting", nil); return err }
+		other.node.Answer("greeting", func(context.Context, string, []byte) ([]byte, error) { return nil, nil })
+		if err := ask(); err != nil {
+			t.Fatalf("request to n2 before it joined a cluster: %v", err)
+		}
+		if err := s.node.Join(ctx, "n2", other.node.Addr()); err != nil {
+			t.Fatal(err)
+		}
+		// ask reuses its connection while that is open. So a refusal also proves that n2 closed the
+		// earlier connection.
+		eventually(t, "n2 to refuse the node of the other cluster", func() bool { return errors.Is(ask(), mesh.ErrForeign) })
+		eventually(t, "n2 to store the same Lineage value as n1", func() bool { return other.store.Lineage() == s.store.Lineage() })
+		if s.store.Lineage() == (store.Lineage{}) {
+			t.Error("Lineage is zero, want a random value")
+		}
 	})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer stranger.Close()
-	ctx, cancel := context.WithTimeout(t.Context(), waitTimeout)
-	defer cancel()
-	ask := func() error { _, err := stranger.Ask(ctx, "n2", "greeting", nil); return err }
-	other.node.Answer("greeting", func(context.Context, string, []byte) ([]byte, error) { return nil, nil })
-	if err := ask(); err != nil {
-		t.Fatalf("request to n2 before it joined a cluster: %v", err)
-	}
-	if err := s.node.Join(ctx, "n2", other.node.Addr()); err != nil {
-		t.Fatal(err)
-	}
-	// ask reuses its connection while that is open. So a refusal also proves that n2 closed the
-	// earlier connection.
-	eventually(t, "n2 to refuse the node of the other cluster", func() bool { return errors.Is(ask(), mesh.ErrForeign) })
-	eventually(t, "n2 to store the same Lineage value as n1", func() bool { return other.store.Lineage() == s.store.Lineage() })
-	if s.store.Lineage() == (store.Lineage{}) {
-		t.Error("Lineage is zero, want a random value")
-	}
 }
 
 // The lineage is a random value that distinguishes clusters with the same id. Here a peer's
 // status report contains a lineage that differs from the node's own. The node must ignore the
 // report and close all connections with that peer.
 func TestStatusOfAnotherLineageIsIgnored(t *testing.T) {
-	s, other := pair(t)
-	ctx, cancel := context.WithTimeout(t.Context(), waitTimeout)
-	defer cancel()
-	if err := s.node.Join(ctx, "n2", other.node.Addr()); err != nil {
-		t.Fatal(err)
-	}
-	eventually(t, "a status report from n2", func() bool { return !s.node.peers.get("n2").heard.IsZero() })
-	strange := other.node.ownStatus()
-	strange.cluster, strange.epoch, strange.lineage = s.store.ClusterID(), s.store.Epoch(), store.Lineage{9}
-	other.node.Answer(subjectStatus, func(context.Context, string, []byte) ([]byte, error) { return strange.encode(), nil })
-	for _, c := range s.dialled(other.node.Addr()) {
-		eventually(t, "a connection to end", c.closed.Load)
-	}
-	eventually(t, "a status report to be refused", func() bool { _, err := s.node.queryStatus(ctx, "n2"); return errors.Is(err, mesh.ErrForeign) })
-	if s.node.peers.get("n2").status.lineage == strange.lineage {
-		t.Error("a status report with a different lineage was recorded")
-	}
+	faketime.Test(t, func(t *testing.T) {
+		s, other := pair(t)
+		ctx, cancel := context.WithTimeout(t.Context(), waitTimeout)
+		defer cancel()
+		if err := s.node.Join(ctx, "n2", other.node.Addr()); err != nil {
+			t.Fatal(err)
+		}
+		eventually(t, "a status report from n2", func() bool { return !s.node.peers.get("n2").heard.IsZero() })
+		strange := other.node.ownStatus()
+		strange.cluster, strange.epoch, strange.lineage = s.store.ClusterID(), s.store.Epoch(), store.Lineage{9}
+		other.node.Answer(subjectStatus, func(context.Context, string, []byte) ([]byte, error) { return strange.encode(), nil })
+		for _, c := range s.dialled(other.node.Addr()) {
+			eventually(t, "a connection to end", c.closed.Load)
+		}
+		eventually(t, "a status report to be refused", func() bool { _, err := s.node.queryStatus(ctx, "n2"); return errors.Is(err, mesh.ErrForeign) })
+		if s.node.peers.get("n2").status.lineage == strange.lineage {
+			t.Error("a status report with a different lineage was recorded")
+		}
+	})
 }
 
 // A diallingNode records its node's outgoing connections.
@@ -84,22 +94,22 @@ type diallingNode struct {
 
 // A dialledConn records whether it was closed.
 type dialledConn struct {
-	*net.TCPConn
+	net.Conn
 	closed atomic.Bool
 }
 
 // Close implements net.Conn.
 func (c *dialledConn) Close() error {
 	c.closed.Store(true)
-	return c.TCPConn.Close()
+	return c.Conn.Close()
 }
 
 func (s *diallingNode) dial(addr string, timeout time.Duration) (net.Conn, error) {
-	c, err := net.DialTimeout("tcp", addr, timeout)
+	c, err := faketime.Dial(addr, timeout)
 	if err != nil {
 		return nil, err
 	}
-	dialled := &dialledConn{TCPConn: c.(*net.TCPConn)}
+	dialled := &dialledConn{Conn: c}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.conns[addr] = append(s.conns[addr], dialled)

@@ -12,6 +12,7 @@ import (
 
 	"smppbridge/cluster"
 	"smppbridge/cluster/clustertest"
+	"smppbridge/cluster/testdata/faketime"
 	"smppbridge/store"
 )
 
@@ -51,6 +52,7 @@ func (w *proposerGroup) lane(i int, node *cluster.Node, name string) {
 		text := fmt.Sprintf("%s message %d", name, seq)
 		cmd := acceptCommand(name, seq, text)
 		for {
+			pace()
 			select {
 			case <-w.stop:
 				return
@@ -142,35 +144,36 @@ func (w *proposerGroup) end() {
 }
 
 func TestProposeOnEveryNode(t *testing.T) {
-	t.Parallel()
-	c := startWithLeader(t, stableLeader)
-	leader := c.Leader()
-	w := newProposerGroup(t, c, "a")
-	w.more(50, 0, 1, 2)
-	w.end()
-	if _, sure, unknown := w.counts(); sure != [3]int{} || unknown != [3]int{} {
-		t.Errorf("not proposed = %v, unknown = %v; want only zeros in a healthy cluster", sure, unknown)
-	}
-	for i := range 3 {
-		if f := c.Node(i).Figures(); (f.Forwarded > 0) != (i != leader) {
-			t.Errorf("n%d: figures = %+v, want Forwarded > 0 only on followers", i+1, f)
+	faketime.Test(t, func(t *testing.T) {
+		c := startWithLeader(t, fastPolling)
+		leader := c.Leader()
+		w := newProposerGroup(t, c, "a")
+		w.more(50, 0, 1, 2)
+		w.end()
+		if _, sure, unknown := w.counts(); sure != [3]int{} || unknown != [3]int{} {
+			t.Errorf("not proposed = %v, unknown = %v; want only zeros in a healthy cluster", sure, unknown)
 		}
-		// Poll, because Figures.Waiting may not be zero yet. It drops shortly after Propose
-		// returns, and also counts the leader's internal commands.
-		c.Eventually("no proposals to be pending", func() bool {
-			f := c.Node(i).Figures()
-			return f.Waiting == 0 && f.WaitingBytes == 0
-		})
-	}
-	large := acceptCommand("large", 1, strings.Repeat("x", 250<<10))
-	// Make the command larger than the flow control window of a stream between two nodes.
-	for range 4 {
-		large.Messages = append(large.Messages, large.Messages[0])
-	}
-	res := c.ProposeOn((leader+1)%3, large)
-	if got, ok := res.(*store.AcceptResult); !ok || len(got.Items) != 5 || got.Items[4].Code != store.AcceptOK {
-		t.Errorf("result of a large command = %+v, want 5 accepted messages", res)
-	}
+		for i := range 3 {
+			if f := c.Node(i).Figures(); (f.Forwarded > 0) != (i != leader) {
+				t.Errorf("n%d: figures = %+v, want Forwarded > 0 only on followers", i+1, f)
+			}
+			// Poll, because Figures.Waiting may not be zero yet. It drops shortly after Propose
+			// returns, and also counts the leader's internal commands.
+			c.Eventually("no proposals to be pending", func() bool {
+				f := c.Node(i).Figures()
+				return f.Waiting == 0 && f.WaitingBytes == 0
+			})
+		}
+		large := acceptCommand("large", 1, strings.Repeat("x", 250<<10))
+		// Make the command larger than the flow control window of a stream between two nodes.
+		for range 4 {
+			large.Messages = append(large.Messages, large.Messages[0])
+		}
+		res := c.ProposeOn((leader+1)%3, large)
+		if got, ok := res.(*store.AcceptResult); !ok || len(got.Items) != 5 || got.Items[4].Code != store.AcceptOK {
+			t.Errorf("result of a large command = %+v, want 5 accepted messages", res)
+		}
+	})
 }
 
 // The test cuts the leader off, by dropping packets or resetting connections. The other nodes
@@ -217,38 +220,39 @@ func TestFollowerCutOff(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs with LONG=1")
 	}
-	t.Parallel()
-	c := clustertest.New(t, 3, nil)
-	leader := c.LeaderOf(0, 1, 2)
-	away, other := (leader+1)%3, (leader+2)%3
-	w := newProposerGroup(t, c, "a")
-	w.more(20, 0, 1, 2)
-	c.Isolate(away, clustertest.Drop)
-	w.more(50, leader, other)
-	c.Eventually("the follower to lose contact", func() bool { return !c.Node(away).InTouch() && c.Node(away).Ready() != nil })
-	c.Eventually("the isolated node to refuse proposals", func() bool { _, sure, _ := w.counts(); return sure[away] >= 2 })
-	before, _, _ := w.counts()
-	w.more(50, leader, other)
-	if now, _, _ := w.counts(); now[away] != before[away] {
-		t.Errorf("%d proposals succeeded on the isolated node, want 0", now[away]-before[away])
-	}
-	c.Heal()
-	w.more(20, 0, 1, 2)
-	w.end()
+	faketime.Test(t, func(t *testing.T) {
+		c := clustertest.New(t, 3, nil)
+		leader := c.LeaderOf(0, 1, 2)
+		away, other := (leader+1)%3, (leader+2)%3
+		w := newProposerGroup(t, c, "a")
+		w.more(20, 0, 1, 2)
+		c.Isolate(away, clustertest.Drop)
+		w.more(50, leader, other)
+		c.Eventually("the follower to lose contact", func() bool { return !c.Node(away).InTouch() && c.Node(away).Ready() != nil })
+		c.Eventually("the isolated node to refuse proposals", func() bool { _, sure, _ := w.counts(); return sure[away] >= 2 })
+		before, _, _ := w.counts()
+		w.more(50, leader, other)
+		if now, _, _ := w.counts(); now[away] != before[away] {
+			t.Errorf("%d proposals succeeded on the isolated node, want 0", now[away]-before[away])
+		}
+		c.Heal()
+		w.more(20, 0, 1, 2)
+		w.end()
+	})
 }
 
 // The leader crashes repeatedly while all nodes propose commands. Every acknowledged command
-// must be stored. The test mostly waits for elections, so it runs two clusters in parallel.
+// must be stored. The long form has real elections. It mostly waits, so it runs two clusters in parallel.
 func TestLeaderKilledUnderLoad(t *testing.T) {
-	t.Parallel()
-	rounds := 10
 	if testing.Short() {
-		rounds = 2
+		faketime.Test(t, func(t *testing.T) { killLeaders(t, 4) })
+		return
 	}
+	t.Parallel()
 	for _, name := range []string{"one", "two"} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			killLeaders(t, rounds)
+			killLeaders(t, 10)
 		})
 	}
 }
@@ -279,48 +283,50 @@ func killLeaders(t *testing.T, rounds int) {
 // A follower normally forwards proposals to the leader. Some commands may come only from the
 // leader itself, and a follower must refuse those.
 func TestLeaderOnlyCommandsAreNotForwarded(t *testing.T) {
-	t.Parallel()
-	c := clustertest.New(t, 3, func(cfg *cluster.Config) { cfg.Version = 1 })
-	leader := c.LeaderOf(0, 1, 2)
-	follower := c.Node((leader + 1) % 3)
-	for _, cmd := range []store.Command{&store.Begin{}, &store.Lead{Node: "n9"}, &store.Genesis{ClusterID: "x"}, &store.Raise{Version: 1}} {
-		_, err := follower.Propose(context.Background(), cmd)
-		if !errors.Is(err, store.ErrNotProposed) || !errors.Is(err, cluster.ErrNotLeader) {
-			t.Errorf("%T on a follower: %v, want ErrNotProposed and ErrNotLeader", cmd, err)
+	faketime.Test(t, func(t *testing.T) {
+		c := clustertest.New(t, 3, func(cfg *cluster.Config) { cfg.Version = 1 })
+		leader := c.LeaderOf(0, 1, 2)
+		follower := c.Node((leader + 1) % 3)
+		for _, cmd := range []store.Command{&store.Begin{}, &store.Lead{Node: "n9"}, &store.Genesis{ClusterID: "x"}, &store.Raise{Version: 1}} {
+			_, err := follower.Propose(context.Background(), cmd)
+			if !errors.Is(err, store.ErrNotProposed) || !errors.Is(err, cluster.ErrNotLeader) {
+				t.Errorf("%T on a follower: %v, want ErrNotProposed and ErrNotLeader", cmd, err)
+			}
 		}
-	}
-	for i := range 3 {
-		_, err := c.Node(i).Propose(context.Background(), &store.Mark{})
-		if !errors.Is(err, store.ErrNotProposed) || !errors.Is(err, cluster.ErrVersion) {
-			t.Errorf("n%d: Propose(Mark) at cluster version 1 returned %v, want ErrNotProposed and ErrVersion", i+1, err)
+		for i := range 3 {
+			_, err := c.Node(i).Propose(context.Background(), &store.Mark{})
+			if !errors.Is(err, store.ErrNotProposed) || !errors.Is(err, cluster.ErrVersion) {
+				t.Errorf("n%d: Propose(Mark) at cluster version 1 returned %v, want ErrNotProposed and ErrVersion", i+1, err)
+			}
 		}
-	}
+	})
 }
 
 // Without a leader, a proposal fails after EnqueueTimeout. A retry succeeds after a leader has
 // been elected.
 func TestProposeWaitsForALeader(t *testing.T) {
-	t.Parallel()
-	c := clustertest.New(t, 3, func(cfg *cluster.Config) { cfg.EnqueueTimeout = 400 * time.Millisecond })
-	leader := c.LeaderOf(0, 1, 2)
-	alone := (leader + 1) % 3
-	c.Crash(leader)
-	c.Crash((leader + 2) % 3)
-	node := c.Node(alone)
-	c.Eventually("the node to notice that there is no leader", func() bool { return node.LeaderID() == "" && !node.IsLeader() })
-	begin := time.Now()
-	_, err := node.Propose(context.Background(), acceptCommand("x", 1, "one"))
-	if !errors.Is(err, store.ErrNotProposed) || !errors.Is(err, cluster.ErrNotLeader) {
-		t.Errorf("propose: %v, want ErrNotProposed and ErrNotLeader", err)
-	}
-	if d := time.Since(begin); d < 400*time.Millisecond {
-		t.Errorf("Propose gave up after %v, want at least EnqueueTimeout", d)
-	}
-	ctx, cancel := context.WithTimeout(context.Background(), 50*time.Millisecond)
-	defer cancel()
-	if _, err := node.Propose(ctx, acceptCommand("x", 1, "one")); !errors.Is(err, store.ErrNotProposed) {
-		t.Errorf("Propose with a short deadline = %v, want ErrNotProposed", err)
-	}
-	c.Start(leader)
-	number(t, c.ProposeOn(alone, acceptCommand("x", 1, "one")))
+	faketime.Test(t, func(t *testing.T) {
+		c := clustertest.New(t, 3, func(cfg *cluster.Config) { cfg.EnqueueTimeout = 400 * time.Millisecond })
+		leader := c.LeaderOf(0, 1, 2)
+		alone := (leader + 1) % 3
+		c.Crash(leader)
+		c.Crash((leader + 2) % 3)
+		node := c.Node(alone)
+		c.Eventually("the node to notice that there is no leader", func() bool { return node.LeaderID() == "" && !node.IsLeader() })
+		begin := time.Now()
+		_, err := node.Propose(context.Background(), acceptCommand("x", 1, "one"))
+		if !errors.Is(err, store.ErrNotProposed) || !errors.Is(err, cluster.ErrNotLeader) {
+			t.Errorf("propose: %v, want ErrNotProposed and ErrNotLeader", err)
+		}
+		if d := time.Since(begin); d < 400*time.Millisecond {
+			t.Errorf("Propose gave up after %v, want at least EnqueueTimeout", d)
+		}
+		ctx, cancel := context.WithTimeout(context.Background(), 50*time.Millisecond)
+		defer cancel()
+		if _, err := node.Propose(ctx, acceptCommand("x", 1, "one")); !errors.Is(err, store.ErrNotProposed) {
+			t.Errorf("Propose with a short deadline = %v, want ErrNotProposed", err)
+		}
+		c.Start(leader)
+		number(t, c.ProposeOn(alone, acceptCommand("x", 1, "one")))
+	})
 }

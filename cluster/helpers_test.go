@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"flag"
@@ -13,6 +14,8 @@ import (
 
 	"go.uber.org/goleak"
 
+	"smppbridge/cluster/internal/testlog"
+	"smppbridge/cluster/testdata/faketime"
 	"smppbridge/store"
 )
 
@@ -48,13 +51,14 @@ type testNode struct {
 	tune  func(*Config)
 	node  *Node
 	store *store.Store
+	log   *testlog.Log
 
 	mu    sync.Mutex
 	fatal []error // guarded by mu
 }
 
 func newTestNode(t testing.TB, tune func(*Config)) *testNode {
-	s := &testNode{t: t, dir: t.TempDir(), tune: tune}
+	s := &testNode{t: t, dir: t.TempDir(), tune: tune, log: testlog.New(t)}
 	t.Cleanup(func() {
 		if s.node != nil {
 			s.stop()
@@ -69,6 +73,7 @@ func newTestNode(t testing.TB, tune func(*Config)) *testNode {
 func (s *testNode) config() Config {
 	cfg := Config{
 		NodeID: "n1", Dir: filepath.Join(s.dir, "raft"), Addr: "127.0.0.1:0", Bootstrap: true,
+		SegmentBytes: 4 << 20, // A new segment is filled with zeros.
 		Fatal: func(err error) {
 			s.mu.Lock()
 			defer s.mu.Unlock()
@@ -78,6 +83,7 @@ func (s *testNode) config() Config {
 	if s.tune != nil {
 		s.tune(&cfg)
 	}
+	cfg.Log = s.log.Logger(cfg.NodeID, cfg.Log)
 	return cfg
 }
 
@@ -102,7 +108,7 @@ func (s *testNode) openStore() {
 func (s *testNode) try() error {
 	s.t.Helper()
 	s.openStore()
-	n, err := Start(s.config(), s.store)
+	n, err := startOnTestNetwork(s.config(), s.store)
 	if err != nil {
 		_ = s.store.Close()
 		s.store = nil
@@ -110,6 +116,26 @@ func (s *testNode) try() error {
 	}
 	s.node = n
 	return nil
+}
+
+// startOnTestNetwork is Start, with connections in memory if the time is fake.
+func startOnTestNetwork(cfg Config, st *store.Store) (*Node, error) {
+	if !faketime.Active() {
+		return Start(cfg, st)
+	}
+	l, err := faketime.Listen(cmp.Or(cfg.Listen, cfg.Addr))
+	if err != nil {
+		return nil, err
+	}
+	cfg.Listener = l
+	if cfg.Dial == nil {
+		cfg.Dial = faketime.Dial
+	}
+	n, err := Start(cfg, st)
+	if err != nil {
+		_ = l.Close()
+	}
+	return n, err
 }
 
 // start starts the node and waits until it is ready.

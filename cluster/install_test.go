@@ -2,17 +2,14 @@ package cluster
 
 import (
 	"bufio"
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
 	"io"
-	"log/slog"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
-	"sync"
 	"syscall"
 	"testing"
 	"time"
@@ -38,7 +35,7 @@ func secondConfig(dir, addr string) Config {
 	return Config{
 		NodeID: "n2", Dir: filepath.Join(dir, "raft"), Addr: addr, SegmentBytes: 64 << 10, MaxLogBytes: 256 << 10,
 		PulseInterval: 50 * time.Millisecond,
-		// Long timeouts prevent elections on a busy machine.
+		// These are the daemon's timeouts.
 		HeartbeatTimeout: time.Second, ElectionTimeout: time.Second, LeaderLeaseTimeout: time.Second,
 	}
 }
@@ -94,45 +91,9 @@ func newNodePair(t *testing.T) *nodePair {
 		*c = secondConfig(p.other.dir, p.addr)
 		c.Fatal = fatal
 	}
-	p.logWhenFailed()
 	p.start()
 	p.add(5)
 	return p
-}
-
-// logWhenFailed prints the nodes' logs if the test fails.
-func (p *nodePair) logWhenFailed() {
-	var b lockedBuffer
-	p.t.Cleanup(func() {
-		if p.t.Failed() {
-			p.t.Log(b.String())
-		}
-	})
-	for i, s := range []*testNode{p.testNode, p.other} {
-		tune := s.tune
-		s.tune = func(c *Config) {
-			tune(c)
-			c.Log = slog.New(slog.NewTextHandler(&b, &slog.HandlerOptions{Level: slog.LevelDebug})).With("at", i+1)
-		}
-	}
-}
-
-// A lockedBuffer is a buffer that is safe for concurrent use.
-type lockedBuffer struct {
-	mu sync.Mutex
-	b  bytes.Buffer // guarded by mu
-}
-
-func (l *lockedBuffer) Write(b []byte) (int, error) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.b.Write(b)
-}
-
-func (l *lockedBuffer) String() string {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.b.String()
 }
 
 // add proposes n messages.

@@ -99,9 +99,8 @@ func lanePropose(n *Node, seq uint64, fatal chan<- error) bool {
 // acknowledged message must be stored exactly once. The test then retries the unacknowledged
 // messages, which must create no duplicates.
 func TestKilledNodeLosesNothingAccepted(t *testing.T) {
-	rounds := killRounds
 	if testing.Short() {
-		rounds = 8
+		t.Skip("runs with LONG=1")
 	}
 	seed := rand.Uint64()
 	t.Logf("seed %d", seed)
@@ -109,7 +108,7 @@ func TestKilledNodeLosesNothingAccepted(t *testing.T) {
 	s := newTestNode(t, func(c *Config) { c.SegmentBytes, c.MaxLogBytes = 64<<10, 256<<10 })
 	next := uint64(1)
 	acked := make(map[uint64]bool)
-	for round := range rounds {
+	for round := range killRounds {
 		after := time.Duration(rnd.IntN(2000)) * time.Microsecond
 		last := killOnce(t, s.dir, killPlan{first: next, acks: rnd.IntN(4 + 4*round), after: after}, acked)
 		s.start()
@@ -137,7 +136,7 @@ func TestKilledNodeLosesNothingAccepted(t *testing.T) {
 	if len(s.faults()) > 0 {
 		t.Errorf("fatal errors: %v", s.faults())
 	}
-	t.Logf("%d messages acknowledged over %d kills", next-1, rounds)
+	t.Logf("%d messages acknowledged over %d kills", next-1, killRounds)
 }
 
 // paddedText makes messages of different lengths, so that log segments end at different places.

@@ -12,6 +12,7 @@ import (
 
 	"smppbridge/cluster"
 	"smppbridge/cluster/clustertest"
+	"smppbridge/cluster/testdata/faketime"
 	"smppbridge/store"
 )
 
@@ -26,44 +27,45 @@ func awaitVersion(t *testing.T, st *store.Store, v uint64) {
 // Some commands need cluster version 2. The cluster must refuse them until every node is
 // upgraded.
 func TestRollingUpgrade(t *testing.T) {
-	t.Parallel()
-	var versions [4]atomic.Uint64
-	for i := range versions {
-		versions[i].Store(1)
-	}
-	c := clustertest.New(t, 3, func(cfg *cluster.Config) {
-		fastPolling(cfg)
-		cfg.Version = versions[index(cfg)].Load()
-	})
-	down := &store.NodeDown{Node: "gone", Incarnation: 1}
-	for i := range 3 {
-		if v := c.Store(c.Leader()).ClusterVersion(); v != 1 {
-			t.Fatalf("cluster version = %d with %d upgraded nodes, want 1", v, i)
+	faketime.Test(t, func(t *testing.T) {
+		var versions [4]atomic.Uint64
+		for i := range versions {
+			versions[i].Store(1)
 		}
-		if _, err := c.Node(c.Leader()).Propose(timeoutContext(t), down); !errors.Is(err, store.ErrVersion) || !errors.Is(err, store.ErrNotProposed) {
-			t.Fatalf("proposing a version 2 command returned %v, want ErrVersion and ErrNotProposed", err)
+		c := clustertest.New(t, 3, func(cfg *cluster.Config) {
+			fastPolling(cfg)
+			cfg.Version = versions[index(cfg)].Load()
+		})
+		down := &store.NodeDown{Node: "gone", Incarnation: 1}
+		for i := range 3 {
+			if v := c.Store(c.Leader()).ClusterVersion(); v != 1 {
+				t.Fatalf("cluster version = %d with %d upgraded nodes, want 1", v, i)
+			}
+			if _, err := c.Node(c.Leader()).Propose(timeoutContext(t), down); !errors.Is(err, store.ErrVersion) || !errors.Is(err, store.ErrNotProposed) {
+				t.Fatalf("proposing a version 2 command returned %v, want ErrVersion and ErrNotProposed", err)
+			}
+			c.Stop(i)
+			versions[i].Store(2)
+			c.Start(i)
+			awaitPolls(t, c) // the leader learns the nodes' current versions
+			handTo(t, c.Node(i), c.Peer(i).ID)
+			clustertest.Eventually(t, "the upgraded node to lead", c.Node(i).IsLeader)
+			awaitPolls(t, c)
 		}
-		c.Stop(i)
-		versions[i].Store(2)
-		c.Start(i)
-		awaitPolls(t, c) // the leader learns the nodes' current versions
-		handTo(t, c.Node(i), c.Peer(i).ID)
-		clustertest.Eventually(t, "the upgraded node to lead", c.Node(i).IsLeader)
-		awaitPolls(t, c)
-	}
-	for i := range 3 {
-		awaitVersion(t, c.Store(i), 2)
-	}
-	c.Propose(down)
-	// An empty node joins whatever version it was told to hold. It then holds the cluster's version.
-	if i := c.Add(); i != 3 {
-		t.Fatalf("index of the new node = %d, want 3", i)
-	}
-	if err := c.Node(0).Join(timeoutContext(t), "n4", c.Peer(3).Addr); err != nil {
-		t.Fatalf("join of an empty node that holds the version = %v", err)
-	}
-	clustertest.Eventually(t, "the new node to vote, and to hold version 2", func() bool {
-		return slices.ContainsFunc(c.Node(0).Members(), func(m cluster.Member) bool { return m.ID == "n4" && m.Voter && m.Version == 2 })
+		for i := range 3 {
+			awaitVersion(t, c.Store(i), 2)
+		}
+		c.Propose(down)
+		// An empty node joins whatever version it was told to hold. It then holds the cluster's version.
+		if i := c.Add(); i != 3 {
+			t.Fatalf("index of the new node = %d, want 3", i)
+		}
+		if err := c.Node(0).Join(timeoutContext(t), "n4", c.Peer(3).Addr); err != nil {
+			t.Fatalf("join of an empty node that holds the version = %v", err)
+		}
+		clustertest.Eventually(t, "the new node to vote, and to hold version 2", func() bool {
+			return slices.ContainsFunc(c.Node(0).Members(), func(m cluster.Member) bool { return m.ID == "n4" && m.Voter && m.Version == 2 })
+		})
 	})
 }
 
@@ -99,9 +101,8 @@ func inSync(t *testing.T, node *cluster.Node) {
 // command. The store's clock follows these timestamps and never goes back. One timestamp from
 // an hour ahead would make the store's clock wrong for an hour.
 func TestLeaderOfAWrongClockHandsOverBeforeItStamps(t *testing.T) {
-	t.Parallel()
 	for _, off := range []time.Duration{time.Hour, -time.Hour} {
-		t.Run(off.String(), func(t *testing.T) {
+		faketime.Run(t, off.String(), func(t *testing.T) {
 			c := clustertest.New(t, 3, func(cfg *cluster.Config) {
 				fastPolling(cfg)
 				// With these long timeouts, n1 and n2 never start an election. So n3 becomes the
@@ -139,39 +140,40 @@ func TestLeaderOfAWrongClockHandsOverBeforeItStamps(t *testing.T) {
 // The leader's clock jumps an hour ahead, so the leader must hand over to another node.
 // Commands proposed before the handover must still get correct timestamps.
 func TestLeaderWhoseClockLeapsHandsOver(t *testing.T) {
-	t.Parallel()
-	var off [3]atomic.Int64
-	c := clustertest.New(t, 3, func(cfg *cluster.Config) {
-		fastPolling(cfg)
-		i := index(cfg)
-		cfg.Now = func() time.Time { return time.Now().Add(time.Duration(off[i].Load())) }
-	})
-	old := c.Leader()
-	for i := range 3 {
-		awaitHeard(t, c.Node(i))
-	}
-	l := startLoad(t, 2, 10, c.Node(0), c.Node(1), c.Node(2))
-	l.more(t, 20)
-	off[old].Store(int64(time.Hour))
-	clustertest.Eventually(t, "another node to lead", func() bool {
-		if d := time.Until(c.Node(old).Now().Round(0)); d.Abs() > time.Minute {
-			t.Errorf("Node.Now is off by %v", d)
+	faketime.Test(t, func(t *testing.T) {
+		var off [3]atomic.Int64
+		c := clustertest.New(t, 3, func(cfg *cluster.Config) {
+			fastPolling(cfg)
+			i := index(cfg)
+			cfg.Now = func() time.Time { return time.Now().Add(time.Duration(off[i].Load())) }
+		})
+		old := c.Leader()
+		for i := range 3 {
+			awaitHeard(t, c.Node(i))
 		}
-		return c.Node((old+1)%3).IsLeader() || c.Node((old+2)%3).IsLeader()
-	})
-	l.more(t, 20)
-	l.end()
-	l.wg.Wait()
-	for i := range 3 {
-		inSync(t, c.Node(i))
-		if d := time.Until(time.UnixMilli(c.Store(i).Clock())); d.Abs() > time.Minute {
-			t.Errorf("Store.Clock on node %d is wrong by %v", i, d)
+		l := startLoad(t, 2, 10, c.Node(0), c.Node(1), c.Node(2))
+		l.more(t, 20)
+		off[old].Store(int64(time.Hour))
+		clustertest.Eventually(t, "another node to lead", func() bool {
+			if d := time.Until(c.Node(old).Now().Round(0)); d.Abs() > time.Minute {
+				t.Errorf("Node.Now is off by %v", d)
+			}
+			return c.Node((old+1)%3).IsLeader() || c.Node((old+2)%3).IsLeader()
+		})
+		l.more(t, 20)
+		l.end()
+		l.wg.Wait()
+		for i := range 3 {
+			inSync(t, c.Node(i))
+			if d := time.Until(time.UnixMilli(c.Store(i).Clock())); d.Abs() > time.Minute {
+				t.Errorf("Store.Clock on node %d is wrong by %v", i, d)
+			}
 		}
-	}
-	off[old].Store(0)
-	awaitHeard(t, c.Node((old+1)%3))
-	c.Agree()
-	l.stop(t, c.Store(0), c.Store(1), c.Store(2))
+		off[old].Store(0)
+		awaitHeard(t, c.Node((old+1)%3))
+		c.Agree()
+		l.stop(t, c.Store(0), c.Store(1), c.Store(2))
+	})
 }
 
 func openBind(c *clustertest.Cluster, node string) {
@@ -180,47 +182,49 @@ func openBind(c *clustertest.Cluster, node string) {
 }
 
 func TestBindsOfDeadNodesAreRemoved(t *testing.T) {
-	t.Parallel()
-	c := startWithLeader(t, func(cfg *cluster.Config) {
-		firstLeads(cfg) // The last check reads one of the leader's counters.
-		// The reaper starts its wait anew after each slow round of the leader's tasks. A comparison of
-		// the states waits for the disk, so it would make every round slow on a busy machine.
-		cfg.MarkInterval, cfg.ReapAfter = time.Hour, 4*time.Second
-	})
-	leader := c.Leader()
-	dead, alive := (leader+1)%3, (leader+2)%3
-	for _, id := range []string{"n1", "n2", "n3", "ghost"} {
-		openBind(c, id)
-	}
-	binds := func(id string) int { return len(c.Store(leader).NodeBinds(id)) }
-	clustertest.Eventually(t, "the binds of a non-member to be removed", func() bool { return binds("ghost") == 0 })
-	c.Crash(dead)
-	clustertest.Eventually(t, "the binds of the dead node to be removed", func() bool { return binds(c.Peer(dead).ID) == 0 })
-	for _, i := range []int{leader, alive} {
-		if binds(c.Peer(i).ID) != 1 {
-			t.Errorf("the binds of the running node %s were removed", c.Peer(i).ID)
+	faketime.Test(t, func(t *testing.T) {
+		c := startWithLeader(t, func(cfg *cluster.Config) {
+			firstLeads(cfg) // The last check reads one of the leader's counters.
+			// The reaper starts its wait anew after each slow round of the leader's tasks. A comparison of
+			// the states waits for the disk, so it would make every round slow on a busy machine.
+			cfg.MarkInterval, cfg.ReapAfter = time.Hour, 4*time.Second
+		})
+		leader := c.Leader()
+		dead, alive := (leader+1)%3, (leader+2)%3
+		for _, id := range []string{"n1", "n2", "n3", "ghost"} {
+			openBind(c, id)
 		}
-	}
-	clustertest.Eventually(t, "two removals to be counted", func() bool { return c.Node(leader).Figures().Reaped == 2 })
+		binds := func(id string) int { return len(c.Store(leader).NodeBinds(id)) }
+		clustertest.Eventually(t, "the binds of a non-member to be removed", func() bool { return binds("ghost") == 0 })
+		c.Crash(dead)
+		clustertest.Eventually(t, "the binds of the dead node to be removed", func() bool { return binds(c.Peer(dead).ID) == 0 })
+		for _, i := range []int{leader, alive} {
+			if binds(c.Peer(i).ID) != 1 {
+				t.Errorf("the binds of the running node %s were removed", c.Peer(i).ID)
+			}
+		}
+		clustertest.Eventually(t, "two removals to be counted", func() bool { return c.Node(leader).Figures().Reaped == 2 })
+	})
 }
 
 func TestBindsOfRemovedNodesAreDeletedAtOnce(t *testing.T) {
-	t.Parallel()
-	c := startWithLeader(t, func(cfg *cluster.Config) {
-		stableLeader(cfg)
-		// Delay the automatic cleanup, so that only Remove can delete the bind records.
-		cfg.ReapAfter = waitTimeout
+	faketime.Test(t, func(t *testing.T) {
+		c := startWithLeader(t, func(cfg *cluster.Config) {
+			fastPolling(cfg)
+			// Delay the automatic cleanup, so that only Remove can delete the bind records.
+			cfg.ReapAfter = waitTimeout
+		})
+		leader := c.Leader()
+		awaitVersion(t, c.Store(leader), store.Version)
+		gone := c.Peer((leader + 1) % 3).ID
+		openBind(c, gone)
+		if err := c.Node(leader).Remove(timeoutContext(t), gone); err != nil {
+			t.Fatal(err)
+		}
+		if n := len(c.Store(leader).NodeBinds(gone)); n != 0 {
+			t.Errorf("binds of the removed node = %d, want 0", n)
+		}
 	})
-	leader := c.Leader()
-	awaitVersion(t, c.Store(leader), store.Version)
-	gone := c.Peer((leader + 1) % 3).ID
-	openBind(c, gone)
-	if err := c.Node(leader).Remove(timeoutContext(t), gone); err != nil {
-		t.Fatal(err)
-	}
-	if n := len(c.Store(leader).NodeBinds(gone)); n != 0 {
-		t.Errorf("binds of the removed node = %d, want 0", n)
-	}
 }
 
 // forgetTokens damages a node's state file by deleting the tokens that identify earlier
@@ -247,10 +251,8 @@ func forgetTokens(t *testing.T, path string) {
 // command than the others do. The damaged node must stop, even if it is the leader. The other
 // nodes must continue.
 func TestDivergedNodeStops(t *testing.T) {
-	t.Parallel()
 	for _, leads := range []bool{false, true} {
-		t.Run(fmt.Sprintf("leads %v", leads), func(t *testing.T) {
-			t.Parallel()
+		faketime.Run(t, fmt.Sprintf("leads %v", leads), func(t *testing.T) {
 			// The leader gives a comparison up if it takes longer than MarkInterval.
 			c := clustertest.New(t, 3, func(cfg *cluster.Config) { fastPolling(cfg); cfg.MarkInterval = 3 * time.Second })
 			leader := c.Leader()
@@ -284,17 +286,18 @@ func TestDivergedNodeStops(t *testing.T) {
 
 // A leadership transfer fails because its target is down. The old leader must keep working.
 func TestFailedTransferLeavesAWorkingLeader(t *testing.T) {
-	t.Parallel()
-	c := startWithLeader(t, stableLeader)
-	leader := c.Leader()
-	dead := (leader + 1) % 3
-	c.Crash(dead)
-	p := c.Peer(dead)
-	if err := c.Node(leader).ForceTransfer(p.ID, p.Addr); err == nil {
-		t.Fatal("leadership went to a dead node")
-	}
-	number(t, c.Propose(acceptCommand("x", 1, "after it")))
-	if got := c.Leader(); got != leader {
-		t.Errorf("leader = node %d, want node %d", got, leader)
-	}
+	faketime.Test(t, func(t *testing.T) {
+		c := startWithLeader(t, fastPolling)
+		leader := c.Leader()
+		dead := (leader + 1) % 3
+		c.Crash(dead)
+		p := c.Peer(dead)
+		if err := c.Node(leader).ForceTransfer(p.ID, p.Addr); err == nil {
+			t.Fatal("leadership went to a dead node")
+		}
+		number(t, c.Propose(acceptCommand("x", 1, "after it")))
+		if got := c.Leader(); got != leader {
+			t.Errorf("leader = node %d, want node %d", got, leader)
+		}
+	})
 }

@@ -4,65 +4,70 @@ import (
 	"context"
 	"errors"
 	"testing"
+
+	"smppbridge/cluster/testdata/faketime"
 )
 
 // A new leader does not know the outcome of the old leader's unfinished API calls. The command
 // store.Lead marks these API calls as uncertain. The method Node.Lead must first commit that
 // command, and only then run the callback.
 func TestLeadCommitsLeadBeforeWork(t *testing.T) {
-	t.Parallel()
-	s := newTestNode(t, nil)
-	s.start()
-	before, _ := s.store.Applied()
-	ctx, cancel := context.WithCancel(context.Background())
-	worked := make(chan uint64, 1)
-	ended := make(chan error, 1)
-	go func() {
-		ended <- s.node.Lead(ctx, func(ctx context.Context) error {
-			index, _ := s.store.Applied()
-			worked <- index
-			<-ctx.Done()
-			return ctx.Err()
-		})
-	}()
-	if index := <-worked; index <= before {
-		t.Errorf("the callback started at applied index %d, want more than %d (after the command store.Lead)", index, before)
-	}
-	cancel()
-	if err := <-ended; err != nil {
-		t.Errorf("Lead: %v", err)
-	}
+	faketime.Test(t, func(t *testing.T) {
+		s := newTestNode(t, nil)
+		s.start()
+		before, _ := s.store.Applied()
+		ctx, cancel := context.WithCancel(context.Background())
+		worked := make(chan uint64, 1)
+		ended := make(chan error, 1)
+		go func() {
+			ended <- s.node.Lead(ctx, func(ctx context.Context) error {
+				index, _ := s.store.Applied()
+				worked <- index
+				<-ctx.Done()
+				return ctx.Err()
+			})
+		}()
+		if index := <-worked; index <= before {
+			t.Errorf("the callback started at applied index %d, want more than %d (after the command store.Lead)", index, before)
+		}
+		cancel()
+		if err := <-ended; err != nil {
+			t.Errorf("Lead: %v", err)
+		}
+	})
 }
 
 func TestLeadReturnsWorksError(t *testing.T) {
-	t.Parallel()
-	s := newTestNode(t, nil)
-	s.start()
-	broken := errors.New("broken")
-	err := s.node.Lead(context.Background(), func(context.Context) error { return broken })
-	if !errors.Is(err, broken) {
-		t.Errorf("Lead: %v, want %v", err, broken)
-	}
+	faketime.Test(t, func(t *testing.T) {
+		s := newTestNode(t, nil)
+		s.start()
+		broken := errors.New("broken")
+		err := s.node.Lead(context.Background(), func(context.Context) error { return broken })
+		if !errors.Is(err, broken) {
+			t.Errorf("Lead: %v, want %v", err, broken)
+		}
+	})
 }
 
 func TestLeadEndsWithTheNode(t *testing.T) {
-	t.Parallel()
-	s := newTestNode(t, nil)
-	s.start()
-	began := make(chan struct{})
-	ended := make(chan error, 1)
-	go func() {
-		ended <- s.node.Lead(context.Background(), func(ctx context.Context) error {
-			close(began)
-			<-ctx.Done()
-			return nil
-		})
-	}()
-	<-began
-	s.stop()
-	if err := <-ended; err != nil {
-		t.Errorf("Lead: %v", err)
-	}
+	faketime.Test(t, func(t *testing.T) {
+		s := newTestNode(t, nil)
+		s.start()
+		began := make(chan struct{})
+		ended := make(chan error, 1)
+		go func() {
+			ended <- s.node.Lead(context.Background(), func(ctx context.Context) error {
+				close(began)
+				<-ctx.Done()
+				return nil
+			})
+		}()
+		<-began
+		s.stop()
+		if err := <-ended; err != nil {
+			t.Errorf("Lead: %v", err)
+		}
+	})
 }
 
 // Losing and regaining leadership starts a new term, even if no caller has observed the loss.

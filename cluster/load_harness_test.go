@@ -11,6 +11,7 @@ import (
 
 	"smppbridge/cluster"
 	"smppbridge/cluster/clustertest"
+	"smppbridge/cluster/testdata/faketime"
 	"smppbridge/store"
 )
 
@@ -43,8 +44,8 @@ func (l *load) lane(lane int) {
 	for seq := uint64(1); ; seq++ {
 		text := fmt.Sprintf("lane %d message %d %s", lane, seq, strings.Repeat("x", l.size))
 		cmd := acceptCommand(fmt.Sprint("lane", lane), seq, text)
-		// The timeout grows, or no attempt would succeed on a slow disk.
-		for start := time.Now(); !l.try(cmd, time.Second+time.Since(start)); {
+		pace()
+		for !l.try(cmd) {
 			select {
 			case <-tick.C:
 			case <-l.ctx.Done():
@@ -57,7 +58,14 @@ func (l *load) lane(lane int) {
 	}
 }
 
-func (l *load) try(cmd store.Command, timeout time.Duration) bool {
+// pace lets fake time pass between a client's proposals. Computing takes none.
+func pace() {
+	if faketime.Active() {
+		time.Sleep(10 * time.Millisecond)
+	}
+}
+
+func (l *load) try(cmd store.Command) bool {
 	l.mu.Lock()
 	nodes := slices.Clone(l.nodes)
 	l.mu.Unlock()
@@ -65,7 +73,7 @@ func (l *load) try(cmd store.Command, timeout time.Duration) bool {
 		if !n.IsLeader() {
 			continue
 		}
-		ctx, cancel := context.WithTimeout(l.ctx, timeout)
+		ctx, cancel := context.WithTimeout(l.ctx, time.Second)
 		_, err := n.Propose(ctx, cmd)
 		cancel()
 		return err == nil

@@ -15,13 +15,6 @@ import (
 	"smppbridge/store"
 )
 
-// asInProduction replaces the long timeouts of clustertest with the defaults.
-func asInProduction(cfg *cluster.Config) {
-	cfg.HeartbeatTimeout = cluster.DefaultHeartbeatTimeout
-	cfg.ElectionTimeout = cluster.DefaultElectionTimeout
-	cfg.LeaderLeaseTimeout = cluster.DefaultLeaderLeaseTimeout
-}
-
 // cpuTime returns the CPU time that this process has used.
 func cpuTime(b *testing.B) time.Duration {
 	var u syscall.Rusage
@@ -37,7 +30,7 @@ func BenchmarkProposeOfThree(b *testing.B) {
 	for _, on := range []string{"leader", "follower"} {
 		for _, lanes := range []int{1, 2, 8} {
 			b.Run(fmt.Sprintf("%s/inflight=%d", on, lanes), func(b *testing.B) {
-				c := clustertest.New(b, 3, asInProduction)
+				c := clustertest.New(b, 3, nil)
 				i := c.LeaderOf(0, 1, 2)
 				if on == "follower" {
 					i = (i + 1) % 3
@@ -87,7 +80,7 @@ func propose(b *testing.B, node *cluster.Node, lanes int) {
 // BenchmarkFollowersHear measures how long the followers take to apply a command after Propose
 // has returned. It also measures the CPU use of an idle cluster.
 func BenchmarkFollowersHear(b *testing.B) {
-	c := clustertest.New(b, 3, asInProduction)
+	c := clustertest.New(b, 3, nil)
 	leader := c.LeaderOf(0, 1, 2)
 	var late time.Duration
 	seq := uint64(0)
@@ -115,7 +108,7 @@ func BenchmarkFollowersHear(b *testing.B) {
 
 // BenchmarkSync measures a Sync on a follower of an idle cluster.
 func BenchmarkSync(b *testing.B) {
-	c := clustertest.New(b, 3, asInProduction)
+	c := clustertest.New(b, 3, nil)
 	leader := c.LeaderOf(0, 1, 2)
 	for b.Loop() {
 		if err := c.Node((leader + 1) % 3).Sync(context.Background()); err != nil {

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"smppbridge/cluster/testdata/faketime"
 	"smppbridge/store"
 )
 
@@ -73,34 +74,35 @@ func TestForwardedOutcomesRoundTrip(t *testing.T) {
 // The leader checks the commands that followers forward. It refuses malformed commands, and
 // commands that only a leader may propose. A refused command never enters the Raft log.
 func TestForeignCommandsAreChecked(t *testing.T) {
-	t.Parallel()
-	s := newTestNode(t, nil)
-	s.start()
-	eventually(t, "the cluster to reach the latest version", func() bool { return s.store.ClusterVersion() == store.Version })
-	last := s.node.raft.LastIndex()
-	cut := store.Encode(0, acceptCommand(1, "one"))
-	for name, encoded := range map[string][]byte{
-		"nothing": nil, "no command": []byte("no command"), "truncated": cut[:len(cut)-3],
-		"trailing byte": append(cut, 0), "leader-only": store.Encode(0, &store.Lead{Node: "n2"}),
-	} {
-		answer, err := s.node.answerPropose(context.Background(), "n2", encoded)
+	faketime.Test(t, func(t *testing.T) {
+		s := newTestNode(t, nil)
+		s.start()
+		eventually(t, "the cluster to reach the latest version", func() bool { return s.store.ClusterVersion() == store.Version })
+		last := s.node.raft.LastIndex()
+		cut := store.Encode(0, acceptCommand(1, "one"))
+		for name, encoded := range map[string][]byte{
+			"nothing": nil, "no command": []byte("no command"), "truncated": cut[:len(cut)-3],
+			"trailing byte": append(cut, 0), "leader-only": store.Encode(0, &store.Lead{Node: "n2"}),
+		} {
+			answer, err := s.node.answerPropose(context.Background(), "n2", encoded)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if _, err := decodeOutcome(answer); !errors.Is(err, store.ErrNotProposed) {
+				t.Errorf("%s: %v, want ErrNotProposed", name, err)
+			}
+		}
+		if got := s.node.raft.LastIndex(); got != last {
+			t.Errorf("last log index = %d, want %d", got, last)
+		}
+		answer, err := s.node.answerPropose(context.Background(), "n2", store.Encode(0, acceptCommand(1, "one")))
 		if err != nil {
 			t.Fatal(err)
 		}
-		if _, err := decodeOutcome(answer); !errors.Is(err, store.ErrNotProposed) {
-			t.Errorf("%s: %v, want ErrNotProposed", name, err)
+		if res, err := decodeOutcome(answer); err != nil || len(res.(*store.AcceptResult).Items) != 1 {
+			t.Errorf("result of a valid command = %v, %v; want one item", res, err)
 		}
-	}
-	if got := s.node.raft.LastIndex(); got != last {
-		t.Errorf("last log index = %d, want %d", got, last)
-	}
-	answer, err := s.node.answerPropose(context.Background(), "n2", store.Encode(0, acceptCommand(1, "one")))
-	if err != nil {
-		t.Fatal(err)
-	}
-	if res, err := decodeOutcome(answer); err != nil || len(res.(*store.AcceptResult).Items) != 1 {
-		t.Errorf("result of a valid command = %v, %v; want one item", res, err)
-	}
+	})
 }
 
 // A pending request to the leader is cancelled when a different node becomes the leader. A
@@ -187,21 +189,22 @@ func TestProgressWakes(t *testing.T) {
 // ends with such entries, the store's applied index stays below the commit index. Node.Sync
 // must return anyway.
 func TestSyncPassesRaftsOwnEntries(t *testing.T) {
-	t.Parallel()
-	s := newTestNode(t, nil)
-	s.start()
-	s.accept(1, "one")
-	for range 3 {
-		if err := s.node.raft.Barrier(waitTimeout).Error(); err != nil {
-			t.Fatal(err)
+	faketime.Test(t, func(t *testing.T) {
+		s := newTestNode(t, nil)
+		s.start()
+		s.accept(1, "one")
+		for range 3 {
+			if err := s.node.raft.Barrier(waitTimeout).Error(); err != nil {
+				t.Fatal(err)
+			}
 		}
-	}
-	if applied, _ := s.store.Applied(); s.node.raft.CommitIndex() <= applied {
-		t.Fatalf("applied index = %d, want less than the commit index", applied)
-	}
-	ctx, cancel := context.WithTimeout(context.Background(), waitTimeout/2)
-	defer cancel()
-	if err := s.node.Sync(ctx); err != nil {
-		t.Error(err)
-	}
+		if applied, _ := s.store.Applied(); s.node.raft.CommitIndex() <= applied {
+			t.Fatalf("applied index = %d, want less than the commit index", applied)
+		}
+		ctx, cancel := context.WithTimeout(context.Background(), waitTimeout/2)
+		defer cancel()
+		if err := s.node.Sync(ctx); err != nil {
+			t.Error(err)
+		}
+	})
 }

@@ -6,10 +6,10 @@ import (
 	"testing"
 
 	"smppbridge/cluster/raftlog"
+	"smppbridge/cluster/testdata/faketime"
 )
 
 func TestStoredID(t *testing.T) {
-	t.Parallel()
 	for _, tt := range []struct {
 		name        string
 		without     []string // keys to delete from Raft's StableStore before the restart
@@ -21,7 +21,7 @@ func TestStoredID(t *testing.T) {
 		{"no stored id, address matches a member", []string{guardKey, lastVoteTermKey}, true, "n1"},
 		{"no stored id, node is still joining", []string{guardKey, lastVoteTermKey}, false, "host"},
 	} {
-		t.Run(tt.name, func(t *testing.T) {
+		faketime.Run(t, tt.name, func(t *testing.T) {
 			s := newTestNode(t, nil)
 			s.start()
 			addr := "127.0.0.1:0"

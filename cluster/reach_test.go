@@ -1,6 +1,7 @@
 package cluster_test
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -13,6 +14,7 @@ import (
 
 	"smppbridge/cluster"
 	"smppbridge/cluster/clustertest"
+	"smppbridge/cluster/testdata/faketime"
 )
 
 // A reachRig is a three-node cluster with simulated name resolution. Tests can block dials in
@@ -30,7 +32,6 @@ type reachRig struct {
 }
 
 func newReachRig(t *testing.T, version uint64) *reachRig {
-	t.Parallel()
 	r := &reachRig{t: t, advertise: map[string]string{}, names: map[string]string{},
 		broken: map[[2]string]bool{}, conns: map[[2]string][]net.Conn{}}
 	r.Cluster = clustertest.New(t, 1, func(cfg *cluster.Config) {
@@ -44,39 +45,45 @@ func newReachRig(t *testing.T, version uint64) *reachRig {
 			cfg.Addr, cfg.Listen = addr, cfg.Addr
 		}
 		cfg.Dial = func(addr string, timeout time.Duration) (net.Conn, error) {
-			r.mu.Lock()
-			defer r.mu.Unlock()
-			key := [2]string{id, addr}
-			if resolved, ok := r.names[addr]; ok {
-				addr = resolved
-			}
-			if r.broken[key] || !strings.HasPrefix(addr, "127.") {
-				host, _, _ := net.SplitHostPort(key[1])
-				return nil, &net.DNSError{Name: host, Err: "no such host"}
-			}
-			conn, err := dial(addr, timeout)
-			if err == nil {
-				r.conns[key] = append(r.conns[key], conn)
-			}
-			return conn, err
-		}
-	})
-	t.Cleanup(func() {
-		r.mu.Lock()
-		defer r.mu.Unlock()
-		if t.Failed() {
-			t.Logf("the log of all nodes:\n%s", &r.log)
+			return r.dial(id, addr, func(resolved string) (net.Conn, error) { return dial(resolved, timeout) })
 		}
 	})
 	r.Leader()
 	for range 2 {
 		p := r.Peer(r.Add())
-		r.Eventually("Join to succeed", func() bool { return r.Node(0).Join(t.Context(), p.ID, p.Addr) == nil })
+		if err := r.Node(0).Join(t.Context(), p.ID, p.Addr); err != nil {
+			t.Fatal(err)
+		}
 	}
 	for i := range 3 {
 		r.Eventually("three voters", func() bool { f := r.Node(i).Figures(); return f.Voters == 3 && f.Heard == 3 })
 	}
 	return r
+}
+
+// dial resolves addr for the node id, and connects. Fake time would stop if it held r.mu meanwhile.
+func (r *reachRig) dial(id, addr string, connect func(string) (net.Conn, error)) (net.Conn, error) {
+	key := [2]string{id, addr}
+	host, _, _ := net.SplitHostPort(addr)
+	unknown := &net.DNSError{Name: host, Err: "no such host"}
+	r.mu.Lock()
+	resolved, broken := cmp.Or(r.names[addr], addr), r.broken[key]
+	r.mu.Unlock()
+	if broken || !strings.HasPrefix(resolved, "127.") {
+		return nil, unknown
+	}
+	conn, err := connect(resolved)
+	if err != nil {
+		return nil, err
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.broken[key] {
+		_ = conn.Close()
+		return nil, unknown
+	}
+	r.conns[key] = append(r.conns[key], conn)
+	return conn, nil
 }
 
 func (r *reachRig) Write(b []byte) (int, error) {
@@ -135,7 +142,7 @@ func (r *reachRig) awaitLog(text string) {
 
 func TestMistypedAddressIsNotAnnounced(t *testing.T) {
 	for name, version := range map[string]uint64{"unknown name": 0, "older members": 3, "address of n1": 0} {
-		t.Run(name, func(t *testing.T) {
+		faketime.Run(t, name, func(t *testing.T) {
 			r := newReachRig(t, version)
 			addr := "typo.invalid:7775"
 			if name == "address of n1" {
@@ -155,7 +162,7 @@ func TestMistypedAddressIsNotAnnounced(t *testing.T) {
 
 func TestWorkingAddressIsAnnounced(t *testing.T) {
 	for _, version := range []uint64{0, 3} {
-		t.Run(fmt.Sprint(version), func(t *testing.T) {
+		faketime.Run(t, fmt.Sprint(version), func(t *testing.T) {
 			r := newReachRig(t, version)
 			r.restartAs("new.invalid:7775", true)
 			r.Eventually("n1 to list the new address of n3", func() bool { r.elect(2); return r.Node(0).Members()[2].Addr == "new.invalid:7775" })
@@ -164,76 +171,90 @@ func TestWorkingAddressIsAnnounced(t *testing.T) {
 }
 
 func TestUnreachableLeaderHandsOver(t *testing.T) {
-	r := newReachRig(t, 0)
-	r.elect(2)
-	r.block(2, 0, 1)
-	r.LeaderOf(0, 1)
-	r.awaitText(r.Node(2).Ready, "cannot reach this node at "+r.Peer(2).Addr)
+	faketime.Test(t, func(t *testing.T) {
+		r := newReachRig(t, 0)
+		r.elect(2)
+		r.block(2, 0, 1)
+		r.LeaderOf(0, 1)
+		r.awaitText(r.Node(2).Ready, "cannot reach this node at "+r.Peer(2).Addr)
+	})
 }
 
 func TestUnreachableForOneMember(t *testing.T) {
-	r := newReachRig(t, 0)
-	r.elect(2)
-	r.block(2, 0)
-	r.Eventually("the fully connected node n2 to lead", r.Node(1).IsLeader)
-	r.LeaderOf(0, 1, 2)
-	r.awaitText(r.Node(2).AddressFault, "n1 cannot reach this node at "+r.Peer(2).Addr+" (it cannot resolve the name")
-	r.awaitLog("member=n3 addr=" + r.Peer(2).Addr + ` err="it cannot resolve the name`)
-	r.awaitText(func() error { return r.Node(1).Transfer(t.Context(), "n3") }, "n1 cannot reach n3")
+	faketime.Test(t, func(t *testing.T) {
+		r := newReachRig(t, 0)
+		r.elect(2)
+		r.block(2, 0)
+		r.Eventually("the fully connected node n2 to lead", r.Node(1).IsLeader)
+		r.LeaderOf(0, 1, 2)
+		r.awaitText(r.Node(2).AddressFault, "n1 cannot reach this node at "+r.Peer(2).Addr+" (it cannot resolve the name")
+		r.awaitLog("member=n3 addr=" + r.Peer(2).Addr + ` err="it cannot resolve the name`)
+		r.awaitText(func() error { return r.Node(1).Transfer(t.Context(), "n3") }, "n1 cannot reach n3")
+	})
 }
 
 func TestMissingLinkIsToldFromADeadNode(t *testing.T) {
-	r := newReachRig(t, 0)
-	r.elect(0)
-	unreachable := func(from, to int) bool { return r.Node(from).Members()[to].Unreachable }
-	r.block(2, 1)
-	r.block(1, 2)
-	r.Eventually("n2 and n3 to learn from n1 that the other runs", func() bool { return unreachable(1, 2) && unreachable(2, 1) })
-	if unreachable(0, 2) || unreachable(2, 0) {
-		t.Error("the link between n1 and n3 counts as missing")
-	}
-	r.Crash(2)
-	r.Eventually("n2 to count n3 as down", func() bool { return !unreachable(1, 2) })
+	faketime.Test(t, func(t *testing.T) {
+		r := newReachRig(t, 0)
+		r.elect(0)
+		unreachable := func(from, to int) bool { return r.Node(from).Members()[to].Unreachable }
+		r.block(2, 1)
+		r.block(1, 2)
+		r.Eventually("n2 and n3 to learn from n1 that the other runs", func() bool { return unreachable(1, 2) && unreachable(2, 1) })
+		if unreachable(0, 2) || unreachable(2, 0) {
+			t.Error("the link between n1 and n3 counts as missing")
+		}
+		r.Crash(2)
+		r.Eventually("n2 to count n3 as down", func() bool { return !unreachable(1, 2) })
+	})
 }
 
 func TestVoterThatNobodyReachesIsKnownToRun(t *testing.T) {
-	r := newReachRig(t, 0)
-	r.block(2, 0, 1)
-	r.Eventually("n1 to miss its link to n3", func() bool { return r.Node(0).Members()[2].Unreachable })
+	faketime.Test(t, func(t *testing.T) {
+		r := newReachRig(t, 0)
+		r.block(2, 0, 1)
+		r.Eventually("n1 to miss its link to n3", func() bool { return r.Node(0).Members()[2].Unreachable })
+	})
 }
 
 func TestLeaderThatCannotReachAMemberHandsOver(t *testing.T) {
-	r := newReachRig(t, 0)
-	r.elect(0)
-	r.block(2, 0)
-	r.Eventually("the fully connected node n2 to lead", r.Node(1).IsLeader)
-	r.LeaderOf(0, 1, 2)
+	faketime.Test(t, func(t *testing.T) {
+		r := newReachRig(t, 0)
+		r.elect(0)
+		r.block(2, 0)
+		r.Eventually("the fully connected node n2 to lead", r.Node(1).IsLeader)
+		r.LeaderOf(0, 1, 2)
+	})
 }
 
 func TestUnreachableLeaderStaysWithoutSuccessor(t *testing.T) {
-	r := newReachRig(t, 0)
-	r.elect(2)
-	r.Stop(1)
-	r.block(2, 0)
-	r.awaitText(r.Node(2).AddressFault, "n1 cannot reach this node")
-	r.awaitText(r.Node(0).Ready, "this node cannot reach n3 at "+r.Peer(2).Addr)
-	r.LeaderOf(2)
+	faketime.Test(t, func(t *testing.T) {
+		r := newReachRig(t, 0)
+		r.elect(2)
+		r.Stop(1)
+		r.block(2, 0)
+		r.awaitText(r.Node(2).AddressFault, "n1 cannot reach this node")
+		r.awaitText(r.Node(0).Ready, "this node cannot reach n3 at "+r.Peer(2).Addr)
+		r.LeaderOf(2)
+	})
 }
 
 func TestMovedNodeAsksForAJoin(t *testing.T) {
-	r := newReachRig(t, 0)
-	r.block(2, 0, 1)
-	r.restartAs("new.invalid:7775", true)
-	r.awaitText(r.Node(2).Ready, "smppctl cluster join n3 new.invalid:7775")
-	r.awaitLog("must be joined again")
-	r.Eventually("Join to succeed", func() bool { return r.Node(0).Join(t.Context(), "n3", "new.invalid:7775") == nil })
-	r.Eventually("n3 works", func() bool { return r.Node(2).Ready() == nil && r.Node(2).AddressFault() == nil })
+	faketime.Test(t, func(t *testing.T) {
+		r := newReachRig(t, 0)
+		r.block(2, 0, 1)
+		r.restartAs("new.invalid:7775", true)
+		r.awaitText(r.Node(2).Ready, "smppctl cluster join n3 new.invalid:7775")
+		r.awaitLog("must be joined again")
+		r.Eventually("Join to succeed", func() bool { return r.Node(0).Join(t.Context(), "n3", "new.invalid:7775") == nil })
+		r.Eventually("n3 works", func() bool { return r.Node(2).Ready() == nil && r.Node(2).AddressFault() == nil })
+	})
 }
 
 func TestCheckLeaveSeesARecentDeath(t *testing.T) {
 	for _, version := range []uint64{0, 3} {
 		for asker := range 2 { // call CheckLeave on the leader and on a follower
-			t.Run(fmt.Sprint(version, asker), func(t *testing.T) {
+			faketime.Run(t, fmt.Sprint(version, asker), func(t *testing.T) {
 				r := newReachRig(t, version)
 				check := func() error { return r.Node(asker).CheckLeave(t.Context()) }
 				r.Eventually("CheckLeave to succeed while all nodes run", func() bool { return check() == nil })
@@ -249,13 +270,15 @@ func TestCheckLeaveSeesARecentDeath(t *testing.T) {
 }
 
 func TestRemoveSeesARecentDeath(t *testing.T) {
-	r := newReachRig(t, 0)
-	r.Eventually("all nodes to answer", func() bool { return r.Node(1).CheckLeave(t.Context()) == nil })
-	r.Crash(2)
-	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
-	defer cancel()
-	if err := r.Node(0).Remove(ctx, "n2"); !errors.Is(err, cluster.ErrRefused) || !strings.Contains(err.Error(), "n3 first") {
-		t.Fatalf("error = %v, want a refusal that names n3", err)
-	}
-	r.Eventually("the removal of the dead node", func() bool { return r.Node(0).Remove(ctx, "n3") == nil })
+	faketime.Test(t, func(t *testing.T) {
+		r := newReachRig(t, 0)
+		r.Eventually("all nodes to answer", func() bool { return r.Node(1).CheckLeave(t.Context()) == nil })
+		r.Crash(2)
+		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+		defer cancel()
+		if err := r.Node(0).Remove(ctx, "n2"); !errors.Is(err, cluster.ErrRefused) || !strings.Contains(err.Error(), "n3 first") {
+			t.Fatalf("error = %v, want a refusal that names n3", err)
+		}
+		r.Eventually("the removal of the dead node", func() bool { return r.Node(0).Remove(ctx, "n3") == nil })
+	})
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"smppbridge/cluster/raftlog"
+	"smppbridge/cluster/testdata/faketime"
 	"smppbridge/store"
 )
 
@@ -74,39 +75,40 @@ func (s *testNode) recovers() (RecoverReport, error) {
 // recovery increments the cluster's epoch. Messages that the lost nodes may have sent get the
 // state "uncertain".
 func TestRecover(t *testing.T) {
-	t.Parallel()
-	s := newTestNode(t, nil)
-	acked := makeSoleSurvivor(t, s)
-	s.openStore()
-	plan, err := PlanRecovery(s.config(), s.store)
-	index, term := s.store.Applied()
-	if err != nil || plan.Applied != index || plan.Replayed != int(plan.LogLast-index) || s.store.Epoch() != 1 {
-		t.Errorf("plan = %+v, error = %v, applied index = %d, epoch = %d; want a matching plan and epoch 1", plan, err, index, s.store.Epoch())
-	}
-	if err := s.store.Close(); err != nil {
-		t.Fatal(err)
-	}
-	rep, err := s.recovers()
-	if err != nil {
-		t.Fatal(err)
-	}
-	if rep.Epoch != 2 || rep.Index < plan.Index || rep.Term <= term || rep.Uncertain != acked || rep.Leap < minLeap ||
-		rep.Backup || !slices.Equal(rep.Members, []string{"n1", "n2", "n3"}) {
-		t.Errorf("unexpected report %+v for plan %+v", rep, plan)
-	}
-	if _, err := s.recovers(); !errors.Is(err, ErrNothingToRecover) {
-		t.Errorf("second Recover = %v, want ErrNothingToRecover", err)
-	}
-	s.start()
-	checkRecovered(t, s, acked)
-	// The node accepts new messages and keeps them across a restart.
-	n := s.accept(1000, "of the new epoch")
-	s.stop()
-	s.start()
-	if m, _, err := s.store.Lookup(n); err != nil || m.Text != "of the new epoch" || n <= store.Number(rep.Leap) {
-		t.Errorf("message %v: text = %q, error = %v; want the new message with a number above RecoverReport.Leap", n, m.Text, err)
-	}
-	checkRecovered(t, s, acked)
+	faketime.Test(t, func(t *testing.T) {
+		s := newTestNode(t, nil)
+		acked := makeSoleSurvivor(t, s)
+		s.openStore()
+		plan, err := PlanRecovery(s.config(), s.store)
+		index, term := s.store.Applied()
+		if err != nil || plan.Applied != index || plan.Replayed != int(plan.LogLast-index) || s.store.Epoch() != 1 {
+			t.Errorf("plan = %+v, error = %v, applied index = %d, epoch = %d; want a matching plan and epoch 1", plan, err, index, s.store.Epoch())
+		}
+		if err := s.store.Close(); err != nil {
+			t.Fatal(err)
+		}
+		rep, err := s.recovers()
+		if err != nil {
+			t.Fatal(err)
+		}
+		if rep.Epoch != 2 || rep.Index < plan.Index || rep.Term <= term || rep.Uncertain != acked || rep.Leap < minLeap ||
+			rep.Backup || !slices.Equal(rep.Members, []string{"n1", "n2", "n3"}) {
+			t.Errorf("unexpected report %+v for plan %+v", rep, plan)
+		}
+		if _, err := s.recovers(); !errors.Is(err, ErrNothingToRecover) {
+			t.Errorf("second Recover = %v, want ErrNothingToRecover", err)
+		}
+		s.start()
+		checkRecovered(t, s, acked)
+		// The node accepts new messages and keeps them across a restart.
+		n := s.accept(1000, "of the new epoch")
+		s.stop()
+		s.start()
+		if m, _, err := s.store.Lookup(n); err != nil || m.Text != "of the new epoch" || n <= store.Number(rep.Leap) {
+			t.Errorf("message %v: text = %q, error = %v; want the new message with a number above RecoverReport.Leap", n, m.Text, err)
+		}
+		checkRecovered(t, s, acked)
+	})
 }
 
 // checkRecovered checks a node after its first recovery. Each acknowledged message must be
@@ -159,6 +161,9 @@ func dieAt(place string) func(string) {
 // If Recover is killed and then run again, the result must be the same as after one
 // uninterrupted run.
 func TestRecoverKilledAtEachStep(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs with LONG=1")
+	}
 	for _, at := range []string{stepReplayed, stepTerm, stepEpoch, stepEmptied} {
 		t.Run(at, func(t *testing.T) {
 			s := newTestNode(t, nil)
@@ -183,77 +188,79 @@ func TestRecoverKilledAtEachStep(t *testing.T) {
 
 // Recover also works on a backup. A backup is a state file without a Raft log.
 func TestRecoverOfBackup(t *testing.T) {
-	t.Parallel()
-	s := newTestNode(t, nil)
-	s.start()
-	s.accepts(1, 20)
-	backup := filepath.Join(t.TempDir(), "backup")
-	saveSnapshot(t, s.store, backup)
-	s.accepts(21, 30)
-	id := s.store.ClusterID()
+	faketime.Test(t, func(t *testing.T) {
+		s := newTestNode(t, nil)
+		s.start()
+		s.accepts(1, 20)
+		backup := filepath.Join(t.TempDir(), "backup")
+		saveSnapshot(t, s.store, backup)
+		s.accepts(21, 30)
+		id := s.store.ClusterID()
 
-	to := newTestNode(t, func(c *Config) { c.NodeID = "n1" })
-	to.openStore()
-	if err := to.store.RestoreFile(backup); err != nil {
-		t.Fatal(err)
-	}
-	if err := to.store.Close(); err != nil {
-		t.Fatal(err)
-	}
-	if err := to.try(); !errors.Is(err, ErrLogLost) {
-		t.Fatalf("start on a file without its log: %v, want ErrLogLost", err)
-	}
-	if err := os.RemoveAll(to.config().Dir); err != nil {
-		t.Fatal(err)
-	}
-	rep, err := to.recovers()
-	if err != nil || !rep.Backup || rep.ClusterID != id {
-		t.Fatalf("Recover = %+v, %v; want Backup = true and the original cluster id", rep, err)
-	}
-	to.start()
-	checkRecovered(t, to, 20)
-	if to.store.ClusterID() != id {
-		t.Errorf("cluster %q, want %q", to.store.ClusterID(), id)
-	}
+		to := newTestNode(t, func(c *Config) { c.NodeID = "n1" })
+		to.openStore()
+		if err := to.store.RestoreFile(backup); err != nil {
+			t.Fatal(err)
+		}
+		if err := to.store.Close(); err != nil {
+			t.Fatal(err)
+		}
+		if err := to.try(); !errors.Is(err, ErrLogLost) {
+			t.Fatalf("start on a file without its log: %v, want ErrLogLost", err)
+		}
+		if err := os.RemoveAll(to.config().Dir); err != nil {
+			t.Fatal(err)
+		}
+		rep, err := to.recovers()
+		if err != nil || !rep.Backup || rep.ClusterID != id {
+			t.Fatalf("Recover = %+v, %v; want Backup = true and the original cluster id", rep, err)
+		}
+		to.start()
+		checkRecovered(t, to, 20)
+		if to.store.ClusterID() != id {
+			t.Errorf("cluster %q, want %q", to.store.ClusterID(), id)
+		}
+	})
 }
 
 // A Verify entry in the Raft log holds the expected hash of the state. Here, the node's state
 // has a different hash, so Recover must fail. The error must advise the operator to recover
 // from the state file alone.
 func TestRecoverOfADivergedNode(t *testing.T) {
-	t.Parallel()
-	s := newTestNode(t, nil)
-	s.start()
-	eventually(t, "the cluster to reach the latest version", func() bool { return s.store.ClusterVersion() == store.Version })
-	s.stop()
-	acked := makeSoleSurvivor(t, s)
-	l := reopenLog(t, s)
-	last, _ := l.LastIndex()
-	term, _ := l.GetUint64([]byte(currentTermKey))
-	mark, verify := last+1, last+2
-	at := time.Now().UnixMilli()
-	err := l.StoreLogs([]*raft.Log{
-		{Index: mark, Term: term, Type: raft.LogCommand, Data: store.Encode(at, &store.Mark{})},
-		{Index: verify, Term: term, Type: raft.LogCommand, Data: store.Encode(at, &store.Verify{Mark: mark, Hash: 1})},
-	})
-	if err := errors.Join(err, l.Close()); err != nil {
-		t.Fatal(err)
-	}
-	for range 2 { // a retry is refused, too
-		_, err := s.recovers()
-		if !errors.Is(err, store.ErrDiverged) || !strings.Contains(err.Error(), "without its log, as the backup") {
-			t.Fatalf("Recover = %v, want ErrDiverged with a suggested remedy", err)
+	faketime.Test(t, func(t *testing.T) {
+		s := newTestNode(t, nil)
+		s.start()
+		eventually(t, "the cluster to reach the latest version", func() bool { return s.store.ClusterVersion() == store.Version })
+		s.stop()
+		acked := makeSoleSurvivor(t, s)
+		l := reopenLog(t, s)
+		last, _ := l.LastIndex()
+		term, _ := l.GetUint64([]byte(currentTermKey))
+		mark, verify := last+1, last+2
+		at := time.Now().UnixMilli()
+		err := l.StoreLogs([]*raft.Log{
+			{Index: mark, Term: term, Type: raft.LogCommand, Data: store.Encode(at, &store.Mark{})},
+			{Index: verify, Term: term, Type: raft.LogCommand, Data: store.Encode(at, &store.Verify{Mark: mark, Hash: 1})},
+		})
+		if err := errors.Join(err, l.Close()); err != nil {
+			t.Fatal(err)
 		}
-	}
-	if err := os.RemoveAll(s.config().Dir); err != nil {
-		t.Fatal(err)
-	}
-	rep, err := s.recovers()
-	if err != nil || !rep.Backup {
-		t.Fatalf("Recover without the log = %+v, %v; want a backup recovery", rep, err)
-	}
-	s.start()
-	checkRecovered(t, s, acked)
+		for range 2 { // a retry is refused, too
+			_, err := s.recovers()
+			if !errors.Is(err, store.ErrDiverged) || !strings.Contains(err.Error(), "without its log, as the backup") {
+				t.Fatalf("Recover = %v, want ErrDiverged with a suggested remedy", err)
+			}
+		}
+		if err := os.RemoveAll(s.config().Dir); err != nil {
+			t.Fatal(err)
+		}
+		rep, err := s.recovers()
+		if err != nil || !rep.Backup {
+			t.Fatalf("Recover without the log = %+v, %v; want a backup recovery", rep, err)
+		}
+		s.start()
+		checkRecovered(t, s, acked)
+	})
 }
 
 func saveSnapshot(t *testing.T, st *store.Store, to string) {
@@ -272,13 +279,12 @@ func saveSnapshot(t *testing.T, st *store.Store, to string) {
 }
 
 func TestRecoverRefuses(t *testing.T) {
-	t.Parallel()
-	t.Run("no data", func(t *testing.T) {
+	faketime.Run(t, "no data", func(t *testing.T) {
 		if _, err := newTestNode(t, nil).recovers(); !errors.Is(err, ErrNothingToRecover) {
 			t.Errorf("Recover = %v, want ErrNothingToRecover", err)
 		}
 	})
-	t.Run("a cluster of one", func(t *testing.T) {
+	faketime.Run(t, "a cluster of one", func(t *testing.T) {
 		s := newTestNode(t, nil)
 		s.start()
 		s.accepts(1, 3)
@@ -289,7 +295,7 @@ func TestRecoverRefuses(t *testing.T) {
 		s.start()
 		s.check(1, 3)
 	})
-	t.Run("a running node", func(t *testing.T) {
+	faketime.Run(t, "a running node", func(t *testing.T) {
 		s := newTestNode(t, nil)
 		s.start()
 		if _, err := Recover(s.config(), s.store); !errors.Is(err, errInUse) {
@@ -297,7 +303,7 @@ func TestRecoverRefuses(t *testing.T) {
 		}
 		s.accepts(1, 3)
 	})
-	t.Run("another node's data", func(t *testing.T) {
+	faketime.Run(t, "another node's data", func(t *testing.T) {
 		s := newTestNode(t, nil)
 		makeSoleSurvivor(t, s)
 		s.tune = func(c *Config) { c.NodeID = "n9" }
@@ -305,7 +311,7 @@ func TestRecoverRefuses(t *testing.T) {
 			t.Errorf("Recover = %v, want an error that names node_id", err)
 		}
 	})
-	t.Run("a gap between file and log", func(t *testing.T) {
+	faketime.Run(t, "a gap between file and log", func(t *testing.T) {
 		s := newTestNode(t, nil)
 		makeSoleSurvivor(t, s)
 		if err := os.Remove(s.file()); err != nil {

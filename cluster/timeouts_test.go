@@ -1,13 +1,13 @@
 package cluster_test
 
 import (
-	"errors"
 	"slices"
 	"testing"
 	"time"
 
 	"smppbridge/cluster"
 	"smppbridge/cluster/clustertest"
+	"smppbridge/cluster/testdata/faketime"
 )
 
 // fastPolling makes the nodes poll each other's status more often. It also shortens
@@ -16,17 +16,10 @@ func fastPolling(cfg *cluster.Config) {
 	cfg.PulseInterval, cfg.MarkInterval, cfg.ReapAfter = 50*time.Millisecond, 100*time.Millisecond, 2*time.Second
 }
 
-// stableLeader sets long timeouts, so that a short stall of the machine causes no election. Use it
-// for tests that need a stable leader and do not wait for a failover.
-func stableLeader(cfg *cluster.Config) {
-	fastPolling(cfg)
-	cfg.HeartbeatTimeout, cfg.ElectionTimeout, cfg.LeaderLeaseTimeout = 3*time.Second, 3*time.Second, 3*time.Second
-}
-
-// firstLeads is like stableLeader, but only n1 starts elections. Other nodes can become leader
+// firstLeads is like fastPolling, but only n1 starts elections. Other nodes can become leader
 // only through a leadership transfer.
 func firstLeads(cfg *cluster.Config) {
-	stableLeader(cfg)
+	fastPolling(cfg)
 	if cfg.NodeID != "n1" {
 		cfg.HeartbeatTimeout, cfg.ElectionTimeout = 2*waitTimeout, 2*waitTimeout
 	}
@@ -43,26 +36,19 @@ func startWithLeader(t *testing.T, tune func(*cluster.Config)) *clustertest.Clus
 	return c
 }
 
-// handTo makes the node with the given id the leader, by calling via.Transfer. On a busy
-// machine, that node may not answer in time, so handTo retries.
+// handTo makes the node with the given id the leader, by calling via.Transfer.
 func handTo(t *testing.T, via *cluster.Node, id string) {
 	t.Helper()
-	clustertest.Eventually(t, "the handover to "+id, func() bool {
-		err := via.Transfer(timeoutContext(t), id)
-		if err != nil && !errors.Is(err, cluster.ErrRefused) {
-			t.Fatal(err)
-		}
-		return err == nil
-	})
+	if err := via.Transfer(timeoutContext(t), id); err != nil {
+		t.Fatal(err)
+	}
 }
 
 // A vote that takes longer than the election timeout must still elect a leader.
 func TestElectionOnSlowDisks(t *testing.T) {
-	t.Parallel()
 	const timeout = 150 * time.Millisecond
 	for name, slow := range map[string][]string{"the voter": {"n2"}, "both": {"n1", "n2"}} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
+		faketime.Run(t, name, func(t *testing.T) {
 			c := clustertest.New(t, 2, func(cfg *cluster.Config) {
 				firstLeads(cfg)
 				if cfg.NodeID == "n1" {

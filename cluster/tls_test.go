@@ -16,6 +16,7 @@ import (
 
 	"smppbridge/cluster"
 	"smppbridge/cluster/clustertest"
+	"smppbridge/cluster/testdata/faketime"
 	"smppbridge/configs/certs"
 	"smppbridge/store"
 )
@@ -134,8 +135,7 @@ func (l *nodeLog) has(s string) bool {
 // Node n3 has a TLS setup that is incompatible with n1 and n2. Those two nodes must keep
 // working, and n3 must receive no Raft entries. Both sides must log why the connection fails.
 func TestStrangersAreKeptOut(t *testing.T) {
-	t.Parallel()
-	ours, foreign := newAuthority(t), newAuthority(t)
+	var ours, foreign *certs.Authority // made in each bubble, so that they are valid in its time
 	for _, tt := range []struct {
 		name         string
 		spoil        func(c *credentials)
@@ -159,8 +159,8 @@ func TestStrangersAreKeptOut(t *testing.T) {
 		{"only n3 uses TLS", func(c *credentials) { delete(c.peers, "n1"); delete(c.peers, "n2") },
 			"TLS is spoken to this node's plain cluster port", "this node speaks TLS, the other one does not"},
 	} {
-		t.Run(tt.name, func(t *testing.T) {
-			t.Parallel()
+		faketime.Run(t, tt.name, func(t *testing.T) {
+			ours, foreign = newAuthority(t), newAuthority(t)
 			creds := newCredentials(t, ours)
 			tt.spoil(creds)
 			c := clustertest.New(t, 3, creds.tune)
@@ -184,52 +184,53 @@ func TestCARotation(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs with LONG=1")
 	}
-	t.Parallel()
-	old, next := newAuthority(t), newAuthority(t)
-	creds := newCredentials(t, old)
-	c := startWithLeader(t, func(cfg *cluster.Config) { stableLeader(cfg); creds.tune(cfg) })
-	leader := c.Leader()
-	term := c.Node(leader).Figures().Term
-	accepted, stop := acceptAtLeader(t, c.Node(leader))
-	nodes := []string{"n1", "n2", "n3"}
-	come := func(step string) {
-		t.Helper()
-		for i, node := range nodes {
-			if i == leader {
-				continue
+	faketime.Test(t, func(t *testing.T) {
+		old, next := newAuthority(t), newAuthority(t)
+		creds := newCredentials(t, old)
+		c := startWithLeader(t, func(cfg *cluster.Config) { fastPolling(cfg); creds.tune(cfg) })
+		leader := c.Leader()
+		term := c.Node(leader).Figures().Term
+		accepted, stop := acceptAtLeader(t, c.Node(leader))
+		nodes := []string{"n1", "n2", "n3"}
+		come := func(step string) {
+			t.Helper()
+			for i, node := range nodes {
+				if i == leader {
+					continue
+				}
+				c.Crash(i)
+				c.Start(i)
+				index, _ := c.Store(leader).Applied()
+				c.Eventually(fmt.Sprintf("%s: %s to catch up after its restart", step, node), func() bool {
+					has, _ := c.Store(i).Applied()
+					return has > index // Only a new entry shows that the leader has its majority again.
+				})
 			}
-			c.Crash(i)
-			c.Start(i)
-			index, _ := c.Store(leader).Applied()
-			c.Eventually(fmt.Sprintf("%s: %s to catch up after its restart", step, node), func() bool {
-				has, _ := c.Store(i).Applied()
-				return has > index // Only a new entry shows that the leader has its majority again.
-			})
 		}
-	}
-	for _, node := range nodes {
-		creds.trust(node, old, next)
-		creds.reload(node)
-	}
-	come("both CAs")
-	for _, node := range nodes {
-		creds.certify(node, next, time.Hour)
-		creds.reload(node)
-		come("new certificate of " + node)
-	}
-	for _, node := range nodes {
-		creds.trust(node, next)
-		creds.reload(node)
-		come("the old CA is removed from " + node)
-	}
-	stop()
-	if f := c.Node(leader).Figures(); !c.Node(leader).IsLeader() || f.Term != term {
-		t.Errorf("IsLeader = %v, term = %d; want true and %d", c.Node(leader).IsLeader(), f.Term, term)
-	}
-	c.Agree()
-	if got := len(texts(t, c.Store((leader+1)%3))); got != *accepted || got == 0 {
-		t.Errorf("stored messages = %d, want %d and at least 1", got, *accepted)
-	}
+		for _, node := range nodes {
+			creds.trust(node, old, next)
+			creds.reload(node)
+		}
+		come("both CAs")
+		for _, node := range nodes {
+			creds.certify(node, next, time.Hour)
+			creds.reload(node)
+			come("new certificate of " + node)
+		}
+		for _, node := range nodes {
+			creds.trust(node, next)
+			creds.reload(node)
+			come("the old CA is removed from " + node)
+		}
+		stop()
+		if f := c.Node(leader).Figures(); !c.Node(leader).IsLeader() || f.Term != term {
+			t.Errorf("IsLeader = %v, term = %d; want true and %d", c.Node(leader).IsLeader(), f.Term, term)
+		}
+		c.Agree()
+		if got := len(texts(t, c.Store((leader+1)%3))); got != *accepted || got == 0 {
+			t.Errorf("stored messages = %d, want %d and at least 1", got, *accepted)
+		}
+	})
 }
 
 // acceptAtLeader keeps proposing messages until stop is called, and counts the accepted ones.
@@ -241,6 +242,7 @@ func acceptAtLeader(t *testing.T, node *cluster.Node) (accepted *int, stop func(
 	go func() {
 		defer close(done)
 		for seq := uint64(1); ctx.Err() == nil; seq++ {
+			pace()
 			res, err := node.Propose(context.Background(), acceptCommand("x", seq, fmt.Sprint("message ", seq)))
 			if r, ok := res.(*store.AcceptResult); err != nil || !ok || r.Items[0].Code != store.AcceptOK {
 				t.Errorf("message %d: Propose = %v, %v; want an accepted message", seq, res, err)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"smppbridge/cluster/testdata/faketime"
 	"smppbridge/store"
 )
 
@@ -15,7 +16,6 @@ import (
 // hashes. If a majority agrees, the leader announces the correct hash in a store.Verify
 // command. Otherwise it proposes nothing.
 func TestStateHashNeedsAMajority(t *testing.T) {
-	t.Parallel()
 	tests := []struct {
 		name string
 		// second and third select the hashes of the nodes n2 and n3. 0 means no hash yet, and 1
@@ -36,7 +36,7 @@ func TestStateHashNeedsAMajority(t *testing.T) {
 		{name: "one differs, one is pending", second: 2, late: true},
 	}
 	for _, test := range tests {
-		t.Run(test.name, func(t *testing.T) {
+		faketime.Run(t, test.name, func(t *testing.T) {
 			s := newTestNode(t, func(c *Config) { c.PulseInterval, c.MarkInterval = time.Hour, 10*time.Hour })
 			s.start()
 			eventually(t, "the cluster to reach the latest version", func() bool { return s.store.ClusterVersion() == store.Version })

@@ -1,6 +1,8 @@
 // Package clustertest runs a cluster in one process, over loopback TCP. Each node has its own
 // store and directory. Tests can stop, crash and restart nodes, and cut the links between them
-// in one or both directions.
+// in one or both directions. A failed test prints the nodes' logs.
+//
+// Under faketime.Test, which this project's tests use, the connections are in memory.
 package clustertest
 
 import (
@@ -15,6 +17,8 @@ import (
 	"time"
 
 	"smppbridge/cluster"
+	"smppbridge/cluster/internal/testlog"
+	"smppbridge/cluster/testdata/faketime"
 	"smppbridge/store"
 )
 
@@ -33,6 +37,7 @@ type Cluster struct {
 	peers []cluster.Peer
 	tune  func(*cluster.Config)
 	net   *fabric
+	log   *testlog.Log
 }
 
 type member struct {
@@ -51,7 +56,7 @@ type member struct {
 // fatal error.
 func New(t testing.TB, n int, tune func(*cluster.Config)) *Cluster {
 	t.Helper()
-	c := &Cluster{t: t, tune: tune, net: newFabric()}
+	c := &Cluster{t: t, tune: tune, net: newFabric(), log: testlog.New(t)}
 	for range n {
 		c.settle()
 	}
@@ -91,6 +96,9 @@ var usedAddrs sync.Map
 // listenAtNewPort listens on a port that no other node has used. A free port may belong to a
 // stopped node in a parallel test. That node will need the port when it restarts.
 func listenAtNewPort() (l net.Listener, err error) {
+	if faketime.Active() {
+		return faketime.Listen(host + ":0") // That network hands its ports out in turn.
+	}
 	for try := 0; ; try++ {
 		if l, err = net.Listen("tcp", host+":0"); err != nil {
 			return nil, err
@@ -142,7 +150,7 @@ func (c *Cluster) Start(i int) {
 	cfg := cluster.Config{
 		NodeID: c.peers[i].ID, Dir: m.dir, Addr: c.peers[i].Addr, Peers: c.founders(), Bootstrap: true,
 		Listener: l, Dial: m.net.dial, Fatal: m.fail,
-		// Long timeouts keep a slow leader from losing leadership on a busy machine.
+		// These are the daemon's timeouts.
 		HeartbeatTimeout: time.Second, ElectionTimeout: time.Second, LeaderLeaseTimeout: time.Second,
 		SegmentBytes: 4 << 20, // small segments speed up the creation of the Raft log
 	}
@@ -152,6 +160,7 @@ func (c *Cluster) Start(i int) {
 	if c.tune != nil {
 		c.tune(&cfg)
 	}
+	cfg.Log = c.log.Logger(c.peers[i].ID, cfg.Log)
 	m.store, err = store.Open(m.dir+".db", store.Options{MmapSize: 4 << 30})
 	if err != nil {
 		c.t.Fatal(err)

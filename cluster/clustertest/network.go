@@ -9,7 +9,10 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
+	"testing/synctest"
 	"time"
+
+	"smppbridge/cluster/testdata/faketime"
 )
 
 // A Loss is the failure mode of a link between two nodes.
@@ -68,6 +71,9 @@ func (f *fabric) notify() {
 
 // set sets the failure mode of all links from one group of nodes to another.
 func (f *fabric) set(how Loss, from, to []int) {
+	if how == Drop && faketime.Active() {
+		synctest.Wait() // yamux holds a mutex while it reads a frame, so a cut within one would stop the time.
+	}
 	f.change(func() {
 		for _, a := range from {
 			for _, b := range to {
@@ -136,7 +142,7 @@ func (n *network) open(addr string) (net.Listener, error) {
 	n.listener = nil
 	if l == nil {
 		var err error
-		if l, err = net.Listen("tcp", addr); err != nil {
+		if l, err = faketime.Listen(addr); err != nil {
 			return nil, err
 		}
 	}
@@ -174,7 +180,7 @@ func (n *network) dial(addr string, timeout time.Duration) (net.Conn, error) {
 			return nil, fmt.Errorf("dial %s: %w", addr, os.ErrDeadlineExceeded)
 		}
 	}
-	c, err := net.DialTimeout("tcp", addr, timeout)
+	c, err := faketime.Dial(addr, timeout)
 	if err != nil {
 		return nil, err
 	}

@@ -4,7 +4,6 @@ package faketime
 
 import (
 	"runtime"
-	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -12,11 +11,6 @@ import (
 
 // lastTimeout outlasts the timeouts for which goroutines of a stopped node can still wait.
 const lastTimeout = 5 * time.Minute
-
-var active atomic.Bool
-
-// Active reports whether Test runs the current test. Real sockets would then stop the time.
-func Active() bool { return active.Load() }
 
 // Test runs f in a synctest bubble. In f, t.TempDir lies in memory if the machine has room.
 //
@@ -30,12 +24,18 @@ func Test(t *testing.T, f func(t *testing.T)) {
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
 	emptyPools()
 	defer emptyPools()
-	active.Store(true)
-	defer active.Store(false)
+	defer sockets.Store(nil)
 	synctest.Test(t, func(t *testing.T) {
+		sockets.Store(newSockets())
 		t.Cleanup(func() { time.Sleep(lastTimeout) }) // The time stops after the last cleanup.
 		f(t)
 	})
+}
+
+// Run runs f as a subtest in its own bubble.
+func Run(t *testing.T, name string, f func(t *testing.T)) {
+	t.Helper()
+	t.Run(name, func(t *testing.T) { Test(t, f) })
 }
 
 // emptyPools empties every sync.Pool, which takes two collections.

@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"smppbridge/cluster/testdata/faketime"
 	"smppbridge/cmd/internal/adminapi"
 )
 
@@ -42,15 +43,17 @@ func TestCancellerIsNamedOnlyWithEvidence(t *testing.T) {
 }
 
 func TestCancellerIsUnknownBeforeTheOldestEntry(t *testing.T) {
-	c := startCluster(t, 1)
-	l := openLog(c, 0, true)
-	call(l, "POST /v1/pause", "")
-	list(t, l, "") // This waits until the entry is committed.
-	for offset, want := range map[time.Duration]string{-time.Hour: "", time.Hour: "client"} {
-		var m adminapi.Message
-		m.ChangedAt = l.now().Add(offset)
-		if party, _ := new(History).Canceller(c.Store(0), &m); party != want {
-			t.Errorf("cancelled %v after the oldest entry: canceller = %q, want %q", offset, party, want)
+	faketime.Test(t, func(t *testing.T) {
+		c := startCluster(t, 1)
+		l := openLog(c, 0, true)
+		call(l, "POST /v1/pause", "")
+		list(t, l, "") // This waits until the entry is committed.
+		for offset, want := range map[time.Duration]string{-time.Hour: "", time.Hour: "client"} {
+			var m adminapi.Message
+			m.ChangedAt = l.now().Add(offset)
+			if party, _ := new(History).Canceller(c.Store(0), &m); party != want {
+				t.Errorf("cancelled %v after the oldest entry: canceller = %q, want %q", offset, party, want)
+			}
 		}
-	}
+	})
 }

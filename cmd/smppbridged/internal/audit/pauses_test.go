@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"smppbridge/cluster/testdata/faketime"
 	"smppbridge/cmd/internal/adminapi"
 )
 
@@ -29,18 +30,20 @@ func TestPausesIgnoreFailedAndRepeatedActions(t *testing.T) {
 }
 
 func TestPauseHistoryReadsEachEntryOnce(t *testing.T) {
-	c := startCluster(t, 1)
-	l := openLog(c, 0, true)
-	var h History
-	for i, request := range []string{"POST /v1/pause", "POST /v1/resume"} {
-		call(l, request, "")
-		list(t, l, "") // This waits until the entry is committed.
-		pauses, err := h.Pauses(c.Store(0))
-		if err != nil || len(pauses) != 1 || pauses[0].Until.IsZero() != (i == 0) {
-			t.Errorf("after %s: pauses = %v, error = %v; want one pause that the resume ends", request, pauses, err)
+	faketime.Test(t, func(t *testing.T) {
+		c := startCluster(t, 1)
+		l := openLog(c, 0, true)
+		var h History
+		for i, request := range []string{"POST /v1/pause", "POST /v1/resume"} {
+			call(l, request, "")
+			list(t, l, "") // This waits until the entry is committed.
+			pauses, err := h.Pauses(c.Store(0))
+			if err != nil || len(pauses) != 1 || pauses[0].Until.IsZero() != (i == 0) {
+				t.Errorf("after %s: pauses = %v, error = %v; want one pause that the resume ends", request, pauses, err)
+			}
 		}
-	}
-	if len(h.entries) != 2 {
-		t.Errorf("cached entries = %d, want 2", len(h.entries))
-	}
+		if len(h.entries) != 2 {
+			t.Errorf("cached entries = %d, want 2", len(h.entries))
+		}
+	})
 }

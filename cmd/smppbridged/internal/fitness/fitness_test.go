@@ -3,6 +3,7 @@ package fitness
 import (
 	"errors"
 	"log/slog"
+	"net/http"
 	"net/http/httptest"
 	"strings"
 	"testing"
@@ -11,6 +12,7 @@ import (
 
 	"smppbridge/bridge/aliyun"
 	"smppbridge/bridge/aliyun/aliyunsim"
+	"smppbridge/cluster/testdata/faketime"
 	"smppbridge/configs"
 )
 
@@ -53,9 +55,14 @@ func newAPI(t *testing.T, key *keyFile) (*aliyunsim.Server, *aliyun.Client) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	server := httptest.NewServer(sim.Handler())
+	l, err := faketime.Listen("127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	server := &httptest.Server{Listener: l, Config: &http.Server{Handler: sim.Handler()}}
+	server.Start()
 	t.Cleanup(server.Close)
-	api, err := aliyun.New(aliyun.Config{Routes: []aliyun.Route{
+	api, err := aliyun.New(aliyun.Config{Dial: faketime.DialContext, Routes: []aliyun.Route{
 		{Name: "main", Endpoint: strings.TrimPrefix(server.URL, "http://"), Plain: true, Credentials: key, Workers: 1, Timeout: time.Minute},
 	}})
 	if err != nil {
