@@ -163,6 +163,8 @@ func (n *Node) mustRewind() bool {
 	return n.stateLead() > maxJump && n.store.ClusterVersion() >= store.Since(&store.Rewind{}) && n.checked.sure()
 }
 
+var errTimeUnknown = errors.New("the right time is not known yet")
+
 // awaitTime delays the leader's work (the function passed to Node.Lead) until the time is
 // reliable. If the state's clock is in the future, a Rewind command first corrects that clock.
 // So the leader's work never sees the wrong timestamps.
@@ -174,6 +176,7 @@ func (n *Node) awaitTime(ctx context.Context, r *leaderTerm, stop context.Cancel
 		// the leader retries later.
 		_ = n.raise(ctx, r)
 	}
+	warn := n.notReadyWarner()
 	for {
 		if n.mustRewind() {
 			n.rewind(r)
@@ -183,6 +186,7 @@ func (n *Node) awaitTime(ctx context.Context, r *leaderTerm, stop context.Cancel
 		if !pause(ctx, retryPause) {
 			return false
 		}
+		warn(errTimeUnknown)
 	}
 	if !withinMaxJump(n.clock.now().Round(0), n.checked.now()) { // n.clock has not followed the correction yet
 		n.clock.reset(store.FromMillis(n.store.Clock()))

@@ -63,8 +63,9 @@
 //   - compact.go, retain_log.go: deleting old log entries, unless a follower needs them
 //   - recover.go: recovery after the majority is lost
 //
-// retry_peer.go, pipeline.go and heartbeat.go work around bugs of raft 1.7.3. timeouts.go speeds
-// up the election after a leader has crashed, and gives slow disks the time to vote.
+// retry_peer.go, pipeline.go, heartbeat.go and transfer_stuck.go work around bugs of raft 1.7.3.
+// timeouts.go gives slow disks the time to vote. With a short lease, it also speeds up the election
+// after a leader has crashed.
 //
 // # Invariants
 //

@@ -28,6 +28,9 @@ func (n *Node) TransferHasFailed() bool {
 	return len(r.failed.last) > 0
 }
 
+// StepDownLimit is the time that a stopping leader has for its handover.
+const StepDownLimit = stepDownLimit
+
 // IsCandidate reports whether this node has started an election.
 func (n *Node) IsCandidate() bool { return n.raft.State() == raft.Candidate }
 

@@ -3,10 +3,10 @@ package cluster
 import (
 	"context"
 	"crypto/rand"
-	"errors"
 	"fmt"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -20,7 +20,8 @@ type leaderTerm struct {
 	ready chan struct{} // closed when this node has applied all commands of earlier leaders
 	ended chan struct{} // closed when this node has lost leadership
 
-	failed failedTransfers
+	failed    failedTransfers
+	transfers atomic.Int64 // how many transfers this term has begun, or is asking Raft for
 }
 
 // awaitReady returns when the term is ready. Its error wraps ErrNotLeader if the term has ended, or if r is nil.
@@ -244,12 +245,16 @@ func (n *Node) establish(r *leaderTerm) {
 	n.runLeaderTasks(r)
 }
 
-// retryStep retries a step until it succeeds. It returns false if the term ends first.
+// retryStep retries a step until it succeeds. It returns false if the term or the node ends first.
 func (n *Node) retryStep(r *leaderTerm, step func(*leaderTerm) error) bool {
-	for {
+	warn := n.notReadyWarner()
+	for refusals := 0; refusals < maxTransferRefusals; {
 		err := step(r)
 		if err == nil {
 			return true
+		}
+		if r.blockedByEarlierTransfer(err) {
+			refusals++
 		}
 		select {
 		case <-r.ended:
@@ -258,7 +263,25 @@ func (n *Node) retryStep(r *leaderTerm, step func(*leaderTerm) error) bool {
 			return false
 		case <-time.After(retryPause):
 		}
-		if !errors.Is(err, ErrNotLeader) && !errors.Is(err, errClockOff) { // errClockOff is already logged by watchClock
+		warn(err)
+	}
+	n.log.Error("leadership transfer is stuck", "node", n.cfg.NodeID, "term", n.raft.CurrentTerm())
+	_ = n.fault.Fail(errTransferStuck)
+	return false
+}
+
+// A step of a new leader often fails for a moment, as when the term ends. Only a longer failure is logged.
+const (
+	notReadyLogAfter = time.Second
+	notReadyLogEvery = 10 * time.Second
+)
+
+// notReadyWarner returns the function that a step calls after each failure.
+func (n *Node) notReadyWarner() func(error) {
+	due := time.Now().Add(notReadyLogAfter)
+	return func(err error) {
+		if now := time.Now(); now.After(due) {
+			due = now.Add(notReadyLogEvery)
 			n.log.Warn("new leader not ready yet", "err", err)
 		}
 	}

@@ -86,6 +86,43 @@ func TestTransferToAHangingDiskIsNotRepeated(t *testing.T) {
 	})
 }
 
+// While the only follower's disk hangs, nothing commits, so that follower does not seem to lag.
+func TestTransferIsNotRepeatedWhileNothingCommits(t *testing.T) {
+	faketime.Test(t, func(t *testing.T) {
+		c, disks, leader, hanging, down := withSlowDisks(t, fastPolling)
+		c.Stop(down)
+		release := disks[hanging].hold()
+		defer release()
+		answered := proposed(t, c.Node(leader))
+		for i, want := range []string{"hand over to", "has not caught up"} {
+			err := c.Node(leader).Transfer(timeoutContext(t), c.Peer(hanging).ID)
+			if !errors.Is(err, cluster.ErrRefused) || !strings.Contains(err.Error(), want) {
+				t.Fatalf("transfer %d = %v, want a refusal with %q", i+1, err, want)
+			}
+		}
+		release()
+		if err := <-answered; err != nil {
+			t.Fatal(err)
+		}
+		c.Agree()
+		handTo(t, c.Node(leader), c.Peer(hanging).ID)
+	})
+}
+
+// The dead voter delays each attempt, because the leader waits for its status.
+func TestSecondTransferFitsIntoAStop(t *testing.T) {
+	faketime.Test(t, func(t *testing.T) {
+		c, disks, old, slow, dead := withSlowDisks(t, fastPolling)
+		c.Crash(dead)
+		leader, release, began := c.Node(old), disks[slow].hold(), time.Now()
+		proposed(t, leader)
+		succeedsAfterFailedTransfer(t, leader, release, leader.StepDown)
+		if took := time.Since(began); took > cluster.StepDownLimit {
+			t.Errorf("the handover took %v, want at most %v", took, cluster.StepDownLimit)
+		}
+	})
+}
+
 // Raft gives the transfer up while the successor still stores its vote.
 func TestLateElectionCompletesATransfer(t *testing.T) {
 	faketime.Test(t, func(t *testing.T) {

@@ -87,7 +87,8 @@ func (n *Node) connectionLost(node string) {
 
 // hurryElections shortens the heartbeat timeout when the leader's connection has ended, because
 // the leader's process has then probably died. A leader that is only slow keeps its connections,
-// and gets the full timeout. The method returns when the node stops.
+// and gets the full timeout. It has no effect if the lease is as long as that timeout. The
+// method returns when the node stops.
 func (n *Node) hurryElections() {
 	for {
 		var lost string

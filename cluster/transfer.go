@@ -76,10 +76,13 @@ func (n *Node) handOverOrRefuse(ctx context.Context, r *leaderTerm, id string) e
 // transferTo makes at most one attempt to hand the term r over to s.
 func (n *Node) transferTo(ctx context.Context, r *leaderTerm, s raft.Server) (tried bool, err error) {
 	for {
+		if n.lead.current() != r { // A later term has its own record of transfers.
+			return false, raft.ErrNotLeader
+		}
 		if err := r.failed.check(s.ID, n.peers.get(string(s.ID)).status.applied); err != nil {
 			return false, err
 		}
-		err = n.await(ctx, n.raft.LeadershipTransferToServer(s.ID, s.Address))
+		err = n.await(ctx, n.beginTransfer(r, s))
 		if !errors.Is(err, raft.ErrLeadershipTransferInProgress) { // Raft reports a failure before that transfer ends.
 			break
 		}
@@ -88,8 +91,7 @@ func (n *Node) transferTo(ctx context.Context, r *leaderTerm, s raft.Server) (tr
 		}
 	}
 	if err != nil {
-		own, _ := n.store.Applied()
-		r.failed.note(s.ID, own)
+		r.failed.note(s.ID, n.lastCommand())
 		return true, fmt.Errorf("hand over to %s: %w", s.ID, err)
 	}
 	select {
@@ -99,6 +101,18 @@ func (n *Node) transferTo(ctx context.Context, r *leaderTerm, s raft.Server) (tr
 	case <-ctx.Done():
 		return true, ctx.Err()
 	}
+}
+
+// lastCommand returns the applied index of a store that has this node's whole log.
+func (n *Node) lastCommand() uint64 {
+	var last raft.Log
+	if n.cache.GetLog(n.raft.LastIndex(), &last) == nil {
+		if index, err := n.reachable(last); err == nil {
+			return index
+		}
+	}
+	applied, _ := n.store.Applied() // A leader's log loses only applied entries.
+	return applied
 }
 
 // yield transfers leadership for one of the leader's periodic tasks. It does not use the task's

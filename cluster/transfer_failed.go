@@ -16,24 +16,25 @@ const transferRetryDelay = time.Second
 // failedTransfers holds the last failed transfer to each voter in one term.
 //
 // Raft takes no writes during a transfer. In raft 1.7.3, a second transfer to a voter whose
-// replication is stuck even blocks them beyond its timeout, until the replication goes on.
+// replication is stuck even blocks them beyond its timeout, until the replication goes on. If the
+// term ends first, that transfer may never end (transfer_stuck.go).
 type failedTransfers struct {
 	mu   sync.Mutex
 	last map[raft.ServerID]failedTransfer // guarded by mu
 }
 
 type failedTransfer struct {
-	at      time.Time
-	applied uint64 // the leader's applied index at that time
+	at     time.Time
+	logged uint64 // Node.lastCommand at that time; applied indexes stay equal while nothing commits
 }
 
-func (f *failedTransfers) note(id raft.ServerID, applied uint64) {
+func (f *failedTransfers) note(id raft.ServerID, logged uint64) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.last == nil {
 		f.last = make(map[raft.ServerID]failedTransfer)
 	}
-	f.last[id] = failedTransfer{at: time.Now(), applied: applied}
+	f.last[id] = failedTransfer{at: time.Now(), logged: logged}
 }
 
 // check returns an error if a voter with the given applied index must not be tried again yet.
@@ -41,7 +42,7 @@ func (f *failedTransfers) check(id raft.ServerID, applied uint64) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	switch last := f.last[id]; {
-	case applied < last.applied:
+	case applied < last.logged:
 		return fmt.Errorf("a transfer to %s has failed, and it has not caught up since: check its disk", id)
 	case time.Since(last.at) < transferRetryDelay:
 		return fmt.Errorf("a transfer to %s has just failed: try again in %v", id, transferRetryDelay)
