@@ -13,8 +13,8 @@ import (
 // stalled is the delay at which the test machine counts as unresponsive. The test then
 // tolerates refused submits and disconnects.
 //
-// A node refuses submits after two seconds without a leader. A Raft election needs about six
-// disk syncs in a row. At 400 ms per sync, the election exceeds those two seconds.
+// A node refuses submits after eight seconds without a leader. An election starts within three
+// seconds, and needs two votes of six disk syncs each. At 400 ms per sync, they use up the rest.
 const stalled = 400 * time.Millisecond
 
 // A probe detects periods in which the test machine is unresponsive. It measures how late a

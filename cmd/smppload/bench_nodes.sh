@@ -202,7 +202,7 @@ failovers() {
 		for _ in $(seq "$kills"); do
 			await 30 leader
 			others "$leader"
-			begin_load --binds 4 --rate 200 --duration 6s
+			begin_load --binds 4 --rate 200 --duration 8s
 			sleep 2
 			failed=$leader
 			end_member "$failed" "$signal"

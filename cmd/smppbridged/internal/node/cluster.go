@@ -1,9 +1,11 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"path/filepath"
+	"time"
 
 	"smppbridge/cluster"
 	"smppbridge/cluster/gather"
@@ -11,9 +13,19 @@ import (
 	"smppbridge/store"
 )
 
+const (
+	// raftTimeout is the leader's lease, and the timeout of heartbeats and elections. With the
+	// shorter defaults of package cluster, each stall of a crowded host causes an election.
+	raftTimeout = time.Second
+	// electionWithin is how long a command waits for a leader. A follower needs up to three
+	// timeouts to give a dead leader up.
+	electionWithin = 4 * raftTimeout
+)
+
 // clusterConfig converts the node's options into the settings of package cluster.
 func clusterConfig(n *Node) cluster.Config {
 	c := n.opts.Cluster
+	timeout := cmp.Or(n.opts.RaftTimeout, raftTimeout)
 	cfg := cluster.Config{
 		NodeID:    n.opts.NodeID,
 		Dir:       filepath.Join(n.opts.DataDir, RaftName),
@@ -29,9 +41,10 @@ func clusterConfig(n *Node) cluster.Config {
 		SegmentBytes:   n.opts.SegmentBytes,
 		DataDirs:       []string{n.opts.DataDir},
 
-		HeartbeatTimeout:   n.opts.RaftTimeout,
-		ElectionTimeout:    n.opts.RaftTimeout,
-		LeaderLeaseTimeout: n.opts.RaftTimeout,
+		HeartbeatTimeout:   timeout,
+		ElectionTimeout:    timeout,
+		LeaderLeaseTimeout: timeout,
+		EnqueueTimeout:     electionWithin,
 	}
 	if c.Advertise != "" {
 		cfg.Addr, cfg.Listen = c.Advertise, c.Listen

@@ -86,7 +86,7 @@ type Options struct {
 	TLS            *tls.Config // optional replacement for the SMPP listener's TLS files
 	Log            *slog.Logger
 	Now            func() time.Time // the node's clock; nil means time.Now
-	RaftTimeout    time.Duration    // heartbeat, election and lease timeout (0 for the defaults)
+	RaftTimeout    time.Duration    // heartbeat, election and lease timeout (0 for raftTimeout)
 	SegmentBytes   int64            // size of a file of the Raft log (0 for the default)
 	QualityUpdates <-chan time.Time // see quality.Options.Updates
 	TrialEvery     time.Duration    // interval between rollback checks of a new policy (trial.Monitor.Every)
