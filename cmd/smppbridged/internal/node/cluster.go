@@ -83,6 +83,9 @@ func (n *Node) startCluster(context.Context) error {
 	n.admin.guard.Attach(n.Store, started, started.Now, func() bool { return applied == 0 || n.admin.awaitsVote() })
 	n.problems = newProblemMonitor(n)
 	n.markOpened()
+	if opened := n.opts.Host.Opened; opened != nil {
+		opened(n)
+	}
 	return nil
 }
 

@@ -31,6 +31,10 @@ type Host struct {
 	Store   func(*store.Options)
 	Cluster func(*cluster.Config)
 	Bridge  func(*bridge.Config)
+
+	// Opened is optional too. It gets the node when its Store, Cluster and Drainer are set. The node
+	// can then be elected, although Start still waits for the other members.
+	Opened func(*Node)
 }
 
 // adjusted returns the settings after a hook has changed them.

@@ -57,7 +57,7 @@ func (e *esme) run(ctx context.Context) {
 // bind runs one session to its end.
 func (e *esme) bind(ctx context.Context, d *dice, kind smpp.BindType) {
 	n := e.anyNode(d)
-	conn, err := e.outside.dialContext(ctx, "tcp", n.addr(smppPort))
+	conn, err := e.outside.Dial(ctx, "tcp", n.addr(smppPort))
 	if err != nil {
 		return
 	}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"smppbridge/cluster"
+	"smppbridge/cluster/testdata/memnet"
 )
 
 // disturbNodes injects one fault of the nodes after the other, so a majority always survives.
@@ -52,14 +53,14 @@ func (s *simulation) record(f *fault) (end func()) {
 // awaitRecovery waits until all nodes have been ready for half a second, under one leader.
 func (s *simulation) awaitRecovery() {
 	var since moment
-	var leader *node
+	var leader *daemon
 	var why error
 	recovered := func() bool {
 		for _, n := range s.members() {
 			ctx, cancel := context.WithTimeout(context.Background(), 250*ms)
 			err := n.ready()
 			if err == nil {
-				err = n.cluster.Sync(ctx)
+				err = n.Cluster.Sync(ctx)
 			}
 			cancel()
 			if err != nil || leader != s.leader() {
@@ -70,7 +71,7 @@ func (s *simulation) awaitRecovery() {
 	}
 	if !await(time.Minute, 100*ms, recovered) {
 		for _, n := range s.members() {
-			why = errors.Join(why, fmt.Errorf("%s: serving: %t, leader: %q, obstacle: %v", n.id(), n.serving.Load(), n.cluster.LeaderID(), n.cluster.Ready()))
+			why = errors.Join(why, fmt.Errorf("%s: leader: %q, obstacle: %v", n.id(), n.Cluster.LeaderID(), n.ready()))
 		}
 		panic(fmt.Sprintf("at %v, the cluster has not recovered for a minute: %v", s.now(), why))
 	}
@@ -80,11 +81,11 @@ func (s *simulation) killNode(d *dice, i int) {
 	n := s.nodes[i]
 	defer s.noteFault(kills, []string{n.id()}, "%s is killed", n.id())()
 	if d.percent(30) { // The machine loses power, so its peers see no connection end.
-		s.net.cut(s.linksOf(i)...)
+		s.net.Cut(s.linksOf(i)...)
 	}
 	n.kill()
 	time.Sleep(d.duration(0, 4*sec))
-	s.net.heal()
+	s.net.Heal()
 	s.setNode(i, s.startNode(n.machine))
 }
 
@@ -101,19 +102,19 @@ func (s *simulation) freezeNode(d *dice, i int) {
 	n, thaw := s.nodes[i], make(chan struct{})
 	defer s.noteFault(freezes, []string{n.id()}, "%s is frozen", n.id())()
 	n.thaw.Store(&thaw)
-	n.frozenAtCall.Store(d.percent(80) && n.cluster.IsLeader())
+	n.frozenAtCall.Store(d.percent(80) && n.Cluster.IsLeader())
 	time.Sleep(8*s.latency + 100*ms)
-	s.net.cut(s.linksOf(i)...)
+	s.net.Cut(s.linksOf(i)...)
 	time.Sleep(pick(d, d.duration(sec, 5*sec), 5*sec, 14*sec))
 	n.thaw.Store(nil)
 	close(thaw)
-	s.net.heal()
+	s.net.Heal()
 }
 
 // linksOf returns the two links from a node, and then the two links to it.
-func (s *simulation) linksOf(i int) []link {
+func (s *simulation) linksOf(i int) []memnet.Link {
 	a, b, c := s.nodes[i].id(), s.nodes[(i+1)%3].id(), s.nodes[(i+2)%3].id()
-	return []link{{a, b}, {a, c}, {b, a}, {c, a}}
+	return []memnet.Link{{From: a, To: b}, {From: a, To: c}, {From: b, To: a}, {From: c, To: a}}
 }
 
 func (s *simulation) cutLinks(d *dice, i int) {
@@ -121,17 +122,17 @@ func (s *simulation) cutLinks(d *dice, i int) {
 	links := pick(d, all, all, all[:2], all[2:], all[:1], all[2:3], all[1:3])
 	victims := []string{s.nodes[i].id()}
 	if len(links) == 1 { // Either end can be the one that loses its leader.
-		victims = []string{links[0].from, links[0].to}
+		victims = []string{links[0].From, links[0].To}
 	}
 	defer s.noteFault(cuts, victims, "the links %v are cut", links)()
-	s.net.cut(links...)
+	s.net.Cut(links...)
 	time.Sleep(pick(d, d.duration(300*ms, 2*sec), d.duration(300*ms, 2*sec), d.duration(4*sec, 7*sec), d.duration(8*sec, 10*sec)))
-	s.net.heal()
+	s.net.Heal()
 }
 
 func (s *simulation) transfer(_ *dice, i int) {
 	defer s.noteFault(transfers, nil, "the leadership is transferred")()
-	_ = s.nodes[i].cluster.Transfer(context.Background(), "") // It may fail, like any command of an operator.
+	_ = s.nodes[i].Cluster.Transfer(context.Background(), "") // It may fail, like any command of an operator.
 }
 
 func (s *simulation) stepClock(d *dice, i int) {
@@ -145,13 +146,13 @@ func (s *simulation) stepClock(d *dice, i int) {
 func (s *simulation) drainNode(d *dice, i int) {
 	n := s.nodes[i]
 	defer s.noteFault(drains, []string{n.id()}, "%s is drained", n.id())()
-	if n.drainer.Start(context.Background(), d.duration(0, sec), false) != nil {
+	if n.Drainer.Start(context.Background(), d.duration(0, sec), false) != nil {
 		return
 	}
-	if !await(time.Minute, 100*ms, func() bool { return n.drainer.Status().Empty }) {
-		s.t.Errorf("at %v, the drain has not ended: %+v", s.now(), n.drainer.Status())
+	if !await(time.Minute, 100*ms, func() bool { return n.Drainer.Status().Empty }) {
+		s.t.Errorf("at %v, the drain has not ended: %+v", s.now(), n.Drainer.Status())
 	}
-	check(n.drainer.Undo())
+	check(n.Drainer.Undo())
 }
 
 // replaceMember follows the manual's steps for a dead node.
@@ -163,14 +164,14 @@ func (s *simulation) replaceMember(_ *dice, i int) {
 	old.kill()
 	n := s.startNode(next)
 	s.setNode(i, n)
-	insist(func(ctx context.Context) error { return survivor.cluster.Join(ctx, n.id(), n.addr(clusterPort)) })
-	insist(func(ctx context.Context) error { return survivor.cluster.Remove(ctx, old.id()) })
+	insist(func(ctx context.Context) error { return survivor.Cluster.Join(ctx, n.id(), n.addr(clusterPort)) })
+	insist(func(ctx context.Context) error { return survivor.Cluster.Remove(ctx, old.id()) })
 	// Until the new member votes, the cluster survives no further fault.
 	allVote := func() bool {
-		return count(survivor.cluster.Members(), func(m cluster.Member) bool { return m.Voter }) == len(s.nodes)
+		return count(survivor.Cluster.Members(), func(m cluster.Member) bool { return m.Voter }) == len(s.nodes)
 	}
 	if !await(time.Minute, 100*ms, allVote) {
-		s.t.Errorf("at %v, %s has not become a voter: %+v", s.now(), n.id(), survivor.cluster.Members())
+		s.t.Errorf("at %v, %s has not become a voter: %+v", s.now(), n.id(), survivor.Cluster.Members())
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 const (
 	commitWithin   = 400 * ms // undisturbed nodes need no longer for a commit and a connection
 	electionWithin = 6 * sec  // several split votes
+	stepDownWithin = 5 * sec  // a stopping leader goes on for so long while it looks for a successor
 )
 
 // In these faults, the victim's process ends, or runs without contact to other nodes.

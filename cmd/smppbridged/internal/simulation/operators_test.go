@@ -36,7 +36,7 @@ func (s *simulation) onNode(d *dice, command func(*bridge.Bridge) error) error {
 	if err := n.ready(); err != nil {
 		return err
 	}
-	return command(n.bridge)
+	return command(n.Bridge)
 }
 
 func (s *simulation) changePolicy(d *dice) {
@@ -56,12 +56,10 @@ func (s *simulation) putPolicy(next settings) {
 	})
 	// A repetition is refused because of its base, and then the version is in force.
 	insist(func(ctx context.Context) error {
-		_, err := s.leader().cluster.Propose(ctx, &store.PutPolicy{Base: base, Doc: []byte(s.policy(&next))})
+		_, err := s.leader().Cluster.Propose(ctx, &store.PutPolicy{Base: base, Doc: []byte(s.policy(&next))})
 		return err
 	})
-	if base > 0 {
-		s.locked(func() { s.versions[base-1].to = s.now() + sec })
-	}
+	s.locked(func() { s.versions[base-1].to = s.now() + sec })
 }
 
 func (s *simulation) pause(d *dice) {

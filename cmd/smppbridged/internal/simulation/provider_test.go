@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"maps"
@@ -86,9 +87,9 @@ func (s *simulation) startProviders(ctx context.Context) *providers {
 	p.tencent = tencentsim.New(p.tencentConfig())
 	check(os.WriteFile(s.tencentKeyFile(), []byte("sim-key\n"+providerSecret+"\n"), 0o600))
 	http.DefaultTransport = p // tencentsim pushes with it.
-	s.actors.Go(func() { check(p.aliyun.Run(ctx, s.outside.listen(aliyunAddr))) })
+	s.actors.Go(func() { check(p.aliyun.Run(ctx, must(s.outside.Listen("tcp", aliyunAddr)))) })
 	direct := aliyun.Route{Name: mainRoute, Endpoint: aliyunAddr, Plain: true, Credentials: must(aliyun.Static(mainRoute, providerSecret, ""))}
-	p.other = must(aliyun.New(aliyun.Config{Routes: []aliyun.Route{direct}, Dial: s.outside.dialContext}))
+	p.other = must(aliyun.New(aliyun.Config{Routes: []aliyun.Route{direct}, Dial: s.outside.Dial}))
 
 	toTencent := httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: tencentAddr})
 	toTencent.Transport = s.transport
@@ -107,12 +108,12 @@ func (s *simulation) startProviders(ctx context.Context) *providers {
 func (s *simulation) tencentKeyFile() string { return filepath.Join(s.dir, "tencent.key") }
 
 func (p *providers) open(route string) {
-	serveHTTP(p.outside, routeAddrs[route], p.gateways[route]) // It ends with hangUp or with the process.
+	serveHTTP(p.outside, routeAddrs[route], p.gateways[route]) // It ends with HangUp or with the process.
 }
 
 // runTencent is separate, because that simulator would spend the days of a blackout polling.
 func (p *providers) runTencent(ctx context.Context) {
-	check(p.tencent.Run(ctx, p.outside.listen(tencentAddr)))
+	check(p.tencent.Run(ctx, must(p.outside.Listen("tcp", tencentAddr))))
 }
 
 func (p *providers) aliyunConfig() aliyunsim.Config {
@@ -216,7 +217,7 @@ func (p *providers) fail(route, how string, length time.Duration) {
 	p.locked(func() { p.outage[route] = how })
 	defer p.locked(func() { delete(p.outage, route) })
 	if how == refusedConnections {
-		p.outside.hangUp(routeAddrs[route])
+		p.outside.HangUp(routeAddrs[route])
 		defer p.open(route)
 	}
 	time.Sleep(length)
@@ -230,7 +231,7 @@ func (p *providers) gateway(route string, api http.Handler) http.Handler {
 		}
 		r.Body = io.NopCloser(bytes.NewReader(body))
 		req := readRequest(route, r, body)
-		req.node = p.net.machineAt(r.RemoteAddr)
+		req.node = nodeAt(r.RemoteAddr)
 		var c *call
 		var outage string
 		p.locked(func() { c, outage = p.noteCall(route, &req), p.outage[route] })
@@ -447,7 +448,7 @@ func (p *providers) RoundTrip(r *http.Request) (*http.Response, error) {
 			return &http.Response{StatusCode: status, Body: io.NopCloser(bytes.NewReader(answer))}, nil
 		}
 	}
-	return nil, errRefused
+	return nil, errors.New("no node takes the push")
 }
 
 func (p *providers) notePushes(body []byte) (pushes []*push) {

@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"smppbridge/bridge"
+	"smppbridge/cluster/testdata/memnet"
 	"smppbridge/store"
 )
 
@@ -26,8 +27,8 @@ type simulation struct {
 	t         *testing.T
 	dir       string
 	log       *slog.Logger
-	net       *network
-	outside   *process // the clients and the providers
+	net       *memnet.Network
+	outside   *memnet.Process // the clients and the providers
 	transport *http.Transport
 	providers *providers
 	traffic   *traffic
@@ -37,16 +38,16 @@ type simulation struct {
 	dying     sync.WaitGroup // the remains of killed nodes
 
 	mu    sync.Mutex // guards the fields below, and all records of the history
-	nodes [3]*node
+	nodes [3]*daemon
 	history
 }
 
 func simulate(t *testing.T, w *world, dir string) reach {
 	time.Sleep(time.Until(w.start.Add(-otherProgramLead))) // A bubble begins in the year 2000.
-	s := &simulation{world: w, t: t, dir: dir, net: newNetwork()}
+	s := &simulation{world: w, t: t, dir: dir, net: memnet.New()}
 	s.byToken, s.bySource, s.reports = map[recipient]*message{}, map[recipient]*message{}, map[reportKey]*push{}
-	s.outside = s.net.newProcess("outside", "127.0.0.1:1")
-	s.transport = &http.Transport{DialContext: s.outside.dialContext, MaxIdleConnsPerHost: 16}
+	s.outside = s.newProcess("outside", "127.0.0.1")
+	s.transport = &http.Transport{DialContext: s.outside.Dial, MaxIdleConnsPerHost: 16}
 	defer s.openLog()()
 	ctx, cancel := context.WithCancel(context.Background())
 	s.providers, s.traffic = s.startProviders(ctx), newTraffic(s)
@@ -83,6 +84,7 @@ func simulate(t *testing.T, w *world, dir string) reach {
 		s.calmSince = s.now()
 		s.settle(!s.has(longCalm))
 		s.locked(s.checkTextsErased)
+		s.checkMetrics()
 	})
 	if !s.settled(false) { // Idle nodes cost more than a restart.
 		recovered := s.noteFault(blackout, s.nodeIDs(), "all nodes rest until the missing reports and parts are overdue")
@@ -95,7 +97,7 @@ func simulate(t *testing.T, w *world, dir string) reach {
 
 	cancel()
 	s.actors.Wait()
-	s.outside.kill()
+	s.outside.Kill()
 	s.dying.Wait()
 	time.Sleep(time.Minute) // Timeouts end. The bubble then fails if a goroutine is left.
 	s.providers.readLedgers()
@@ -105,15 +107,15 @@ func simulate(t *testing.T, w *world, dir string) reach {
 	return j.measureReach()
 }
 
-// found starts the cluster, and gives it its first policy.
+// found starts the cluster, which takes its first policy from the nodes' options.
 func (s *simulation) found() {
 	for i := range s.nodes {
 		s.setNode(i, s.startNode(s.newMachine(i+1)))
 	}
-	s.putPolicy(s.first)
+	s.locked(func() { s.versions = []*version{{span{0, never}, s.first}} })
 	s.awaitRecovery()
 	if a := &s.first.accounts[0]; a.webhook {
-		must(bridge.NewAccountKey(context.Background(), s.nodes[0].bridge, a.name))
+		must(bridge.NewAccountKey(context.Background(), s.nodes[0].Bridge, a.name))
 	}
 }
 
@@ -136,10 +138,10 @@ func (s *simulation) withClients(f func()) {
 // watchLeaders records the terms of the leaders, as an operator's monitoring sees them.
 func (s *simulation) watchLeaders(ctx context.Context) {
 	const interval = 100 * ms
-	current := map[*node]*term{}
+	current := map[*daemon]*term{}
 	for ok := true; ok; ok = sleep(ctx, interval) {
 		for _, n := range s.members() {
-			if n.ended.Load() || !n.cluster.IsLeader() {
+			if n.ended.Load() || !n.Cluster.IsLeader() {
 				delete(current, n)
 				continue
 			}
@@ -239,14 +241,14 @@ const settleWithin = 12 * time.Minute
 // settle waits until the nodes have no work left.
 func (s *simulation) settle(exceptTimeouts bool) {
 	if !await(settleWithin, sec, func() bool { return s.settled(exceptTimeouts) }) {
-		s.t.Errorf("%v after the last fault, work is left: %+v", settleWithin, s.leader().store.Figures())
+		s.t.Errorf("%v after the last fault, work is left: %+v", settleWithin, s.leader().Store.Figures())
 	}
 }
 
 // settled reports whether every message is final and every receipt is delivered. The exception
 // is for messages that only wait for a report or a missing part.
 func (s *simulation) settled(exceptTimeouts bool) bool {
-	f := s.leader().store.Figures()
+	f := s.leader().Store.Figures()
 	open := f.Messages
 	open[store.StateFinal] = 0
 	if exceptTimeouts && s.now() > s.calmSince+10*sec {
@@ -277,7 +279,7 @@ func (s *simulation) checkTextsErased() {
 			base = 10
 		}
 		for _, id := range m.ids() {
-			stored, status, err := s.nodes[0].store.Lookup(store.Number(must(strconv.ParseUint(id, base, 64))))
+			stored, status, err := s.nodes[0].Store.Lookup(store.Number(must(strconv.ParseUint(id, base, 64))))
 			if err != nil || status.State != store.StateFinal {
 				continue
 			}
@@ -302,10 +304,10 @@ func (s *simulation) checkNothingStays() {
 	var left []string
 	clean := func() bool {
 		left = nil
-		index, hash := s.leader().store.Marked()
+		index, hash := s.leader().Store.Marked()
 		for _, n := range s.members() {
-			f := n.store.Figures()
-			if i, h := n.store.Marked(); i != index || h != hash {
+			f := n.Store.Figures()
+			if i, h := n.Store.Marked(); i != index || h != hash {
 				left = append(left, fmt.Sprintf("%s has the hash %x at %d, and the leader %x at %d", n.id(), h, i, hash, index))
 			}
 			if slices.Max(f.Messages[:])+slices.Max(f.Due[:]) > 0 || f.Outbox+f.Incoming+f.OpenAttempts+f.Binds > 0 {
@@ -339,9 +341,9 @@ func (s *simulation) locked(f func()) {
 	f()
 }
 
-func (s *simulation) setNode(i int, n *node) { s.locked(func() { s.nodes[i] = n }) }
+func (s *simulation) setNode(i int, n *daemon) { s.locked(func() { s.nodes[i] = n }) }
 
-func (s *simulation) members() (nodes [3]*node) {
+func (s *simulation) members() (nodes [3]*daemon) {
 	s.locked(func() { nodes = s.nodes })
 	return nodes
 }
@@ -354,14 +356,14 @@ func (s *simulation) nodeIDs() (ids []string) {
 }
 
 // leader returns the leader, or the first node if there is none.
-func (s *simulation) leader() *node {
+func (s *simulation) leader() *daemon {
 	nodes := s.members()
-	i := slices.IndexFunc(nodes[:], func(n *node) bool { return !n.ended.Load() && n.cluster.IsLeader() })
+	i := slices.IndexFunc(nodes[:], func(n *daemon) bool { return !n.ended.Load() && n.Cluster.IsLeader() })
 	return nodes[max(i, 0)]
 }
 
 // anyNode returns a node for a client. It prefers a ready one, as a load balancer does.
-func (s *simulation) anyNode(d *dice) *node {
+func (s *simulation) anyNode(d *dice) *daemon {
 	nodes, first := s.members(), d.number(0, 2)
 	for i := range nodes {
 		if n := nodes[(first+i)%len(nodes)]; n.ready() == nil {
@@ -404,6 +406,21 @@ func (s *simulation) openLog() (closeLog func()) {
 
 // private matches the simulation's phones, texts and keys.
 var private = regexp.MustCompile(phonePrefix + `\d{6}|您的|` + providerSecret)
+
+// checkMetrics checks promise 7 for the labels of the metrics.
+func (s *simulation) checkMetrics() {
+	for _, n := range s.members() {
+		for _, family := range must(n.Registry.Gather()) {
+			for _, metric := range family.Metric {
+				for _, label := range metric.Label {
+					if private.MatchString(label.GetValue()) {
+						s.t.Errorf("private data in the metric %s: %v", family.GetName(), label)
+					}
+				}
+			}
+		}
+	}
+}
 
 // A privacyCheck reads the lines of the log for promise 7.
 type privacyCheck struct{ t *testing.T }

@@ -304,7 +304,7 @@ const passwordHash = "$argon2id$v=19$m=8,t=1,p=1$9OXBk3CAPaY$YKE/tsFqYJ6sX7sqC5q
 func (w *world) policy(s *settings) string {
 	var b strings.Builder
 	line := func(format string, args ...any) { fmt.Fprintf(&b, format+"\n", args...) }
-	line("sync: {every: 0s}\nsignatures: [%s]\ntemplates:", strings.Join(signs[:], ", "))
+	line("sync: {every: 1m}\nsignatures: [%s]\ntemplates:", strings.Join(signs[:], ", "))
 	for c, t := range templates {
 		kind, counterpart := "digits, min: 6, max: 6", ""
 		switch class(c) {
