@@ -175,6 +175,28 @@ func (s *simulation) replaceMember(_ *dice, i int) {
 	}
 }
 
+// cutLeaderFromAPI loses all of the leader's requests to the providers, as a firewall of its machine
+// would. For the messages, that is an outage of all routes until another node leads.
+func (s *simulation) cutLeaderFromAPI(d *dice) {
+	s.transfer(d, 0) // A leader that has sent through Tencent Cloud would stay.
+	n := s.leader()
+	defer s.noteFault(apiCut, nil, "%s is cut off from the providers", n.id())()
+	s.locked(func() { s.providers.cutOff = n.id() })
+	defer s.locked(func() { s.providers.cutOff = "" })
+
+	routes := []string{mainRoute, secondRoute, tencentRoute}
+	endOutage := s.record(&fault{kind: outages, victims: routes, outage: answerLost, what: "no route answers " + n.id()})
+	for end := s.now() + 2*handoverWithin; n.Cluster.IsLeader() && s.now() < end; {
+		s.submitPlain(d, pick(d, otp, notice), 1)
+		await(500*ms, ms, func() bool { return !n.Cluster.IsLeader() })
+	}
+	endOutage()
+	if !n.Cluster.IsLeader() { // The successor must send while the cut lasts.
+		s.submitPlain(d, otp, circuitFailures)
+		time.Sleep(2 * patience)
+	}
+}
+
 // beginBlackout ends all nodes while they have work.
 func (s *simulation) beginBlackout(d *dice) (recovered func()) {
 	s.traffic.burst(d)

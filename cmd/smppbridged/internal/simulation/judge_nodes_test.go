@@ -12,7 +12,7 @@ import (
 const (
 	commitWithin   = 400 * ms // undisturbed nodes need no longer for a commit and a connection
 	electionWithin = 6 * sec  // several split votes
-	stepDownWithin = 5 * sec  // a stopping leader goes on for so long while it looks for a successor
+	stepDownWithin = 3 * sec  // a stopping leader goes on for so long while it looks for a successor
 )
 
 // In these faults, the victim's process ends, or runs without contact to other nodes.
@@ -51,6 +51,8 @@ func (j *judge) findLeaderless() (list spans) {
 			handsOver := f.contains(at(t.to))
 			if f.hits(t.node) && f.overlaps(t.span) {
 				list = append(list, span{max(f.from, t.from), min(f.to, t.to)})
+			} else if handsOver && f.kind == apiCut { // The leader first awaits its calls.
+				list = append(list, span{t.to - callTimeout - commitWithin, t.to})
 			} else if handsOver {
 				list = append(list, span{t.to - commitWithin, t.to})
 			}
@@ -124,4 +126,16 @@ func (j *judge) committedBy(x *exchange) moment {
 		}
 	}
 	return min(by, cmp.Or(x.answered, never))
+}
+
+// recordedBy returns by when a push has taken effect. If the cluster is slow, the provider gets its answer
+// once the push is on the nodes' disks (callback.spool). The push then waits for a leader.
+func (j *judge) recordedBy(p *push) moment {
+	if p.taken == 0 {
+		return never
+	}
+	if j.leaderless.overlap(span{p.taken - commitWithin, p.taken + commitWithin}) {
+		return deadline(p.taken, j.leaderless)
+	}
+	return p.taken + sec
 }

@@ -77,6 +77,7 @@ func (j *judge) run() {
 		j.checkSpentCodes(route)
 		j.checkInternalErrors(route)
 	}
+	j.checkHandovers()
 	j.checkDeadlines()
 	j.checkIDs()
 	j.checkReplies()
@@ -207,12 +208,12 @@ func (j *judge) optedOut(m *message) (possible, certain span) {
 		if m.class != promotion || r.phone != m.phone || r.account != m.account {
 			continue
 		}
-		taken := cmp.Or(r.taken, never-sec) + sec
+		recorded := j.recordedBy(&r.push)
 		switch r.text {
 		case optOutWord:
-			possible.from, certain.from = r.offered, taken
+			possible.from, certain.from = r.offered, recorded
 		case optInWord:
-			possible.to, certain.to = taken, r.offered
+			possible.to, certain.to = recorded, r.offered
 		}
 	}
 	return possible, certain

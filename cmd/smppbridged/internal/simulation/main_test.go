@@ -33,9 +33,9 @@ func TestSimulation(t *testing.T) {
 	if *oneSeed != 0 {
 		dir := dataDir(t)
 		synctest.Test(t, func(t *testing.T) {
-			r := simulate(t, drawWorld(*oneSeed), dir)
-			t.Logf("the judge's reach:\n%v", &r)
-			check(os.WriteFile(filepath.Join(dir, reachFile), must(json.Marshal(r)), 0o600))
+			c := simulate(t, drawWorld(*oneSeed), dir)
+			t.Logf("the judge's reach:\n%v", &c.Reach)
+			check(os.WriteFile(filepath.Join(dir, coverageFile), must(json.Marshal(c)), 0o600))
 		})
 		return
 	}
@@ -48,7 +48,7 @@ func TestSimulation(t *testing.T) {
 	}
 	g, ctx := errgroup.WithContext(t.Context())
 	g.SetLimit(runtime.GOMAXPROCS(0))
-	reaches := make([]reach, len(list))
+	runs := make([]coverage, len(list))
 	for i, seed := range list {
 		dir := dataDir(t)
 		g.Go(func() error {
@@ -56,7 +56,7 @@ func TestSimulation(t *testing.T) {
 			if err := runSeed(ctx, t, seed, dir); err != nil {
 				return err
 			}
-			return json.Unmarshal(must(os.ReadFile(filepath.Join(dir, reachFile))), &reaches[i])
+			return json.Unmarshal(must(os.ReadFile(filepath.Join(dir, coverageFile))), &runs[i])
 		})
 		if ctx.Err() != nil {
 			break
@@ -65,27 +65,40 @@ func TestSimulation(t *testing.T) {
 	if err := g.Wait(); err != nil {
 		t.Fatal(err)
 	}
-	checkReach(t, reaches)
+	checkReach(t, runs)
+	checkHandoverIsReached(t, runs)
 }
 
 const (
-	reachFile = "reach.json" // in a seed's folder
-	fullSweep = 30           // with this many seeds, the reach no longer depends on a few stormy worlds
+	coverageFile = "coverage.json" // in a seed's folder
+	fullSweep    = 30              // with this many seeds, the reach no longer depends on a few stormy worlds
 )
 
-func checkReach(t *testing.T, reaches []reach) {
+func checkReach(t *testing.T, runs []coverage) {
 	var sum reach
-	for _, r := range reaches {
-		sum.add(r)
+	for _, r := range runs {
+		sum.add(r.Reach)
 	}
-	t.Logf("the judge's reach in %d seeds:\n%v", len(reaches), &sum)
-	if weak := sum.weak(); len(reaches) >= fullSweep && len(weak) > 0 {
+	t.Logf("the judge's reach in %d seeds:\n%v", len(runs), &sum)
+	if weak := sum.weak(); len(runs) >= fullSweep && len(weak) > 0 {
 		t.Errorf("these promises were checked for fewer than half of their messages: %q", weak)
 	}
 }
 
+func checkHandoverIsReached(t *testing.T, runs []coverage) {
+	var cuts, handovers int
+	for _, r := range runs {
+		cuts += r.APICuts
+		handovers += r.Handovers
+	}
+	t.Logf("in %d of %d cuts from the API, the leader handed over and its successor sent", handovers, cuts)
+	if expected := *seeds == 0 || len(runs) >= fullSweep; expected && handovers == 0 {
+		t.Error("no seed has reached a handover")
+	}
+}
+
 func TestFixedSeedsCoverTheFeatures(t *testing.T) {
-	features := []feature{slowRoutes, internalErrors, keptTexts}
+	features := []feature{slowRoutes, internalErrors, keptTexts, apiCut}
 	for _, c := range chances {
 		features = append(features, c.feature)
 	}

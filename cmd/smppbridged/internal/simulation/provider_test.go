@@ -79,6 +79,7 @@ type providers struct {
 	other    *aliyun.Client // the other program, which passes no gateway
 	gateways map[string]http.Handler
 	outage   map[string]string // by route: the answer to all calls; guarded by simulation.mu
+	cutOff   string            // the node whose requests are all lost; guarded by simulation.mu
 }
 
 func (s *simulation) startProviders(ctx context.Context) *providers {
@@ -223,6 +224,14 @@ func (p *providers) fail(route, how string, length time.Duration) {
 	time.Sleep(length)
 }
 
+// outageFor returns the answer to all of a node's calls on a route, or "". The caller holds simulation.mu.
+func (p *providers) outageFor(node, route string) string {
+	if node == p.cutOff {
+		return answerLost
+	}
+	return p.outage[route]
+}
+
 func (p *providers) gateway(route string, api http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		body, err := io.ReadAll(r.Body)
@@ -234,7 +243,7 @@ func (p *providers) gateway(route string, api http.Handler) http.Handler {
 		req.node = nodeAt(r.RemoteAddr)
 		var c *call
 		var outage string
-		p.locked(func() { c, outage = p.noteCall(route, &req), p.outage[route] })
+		p.locked(func() { c, outage = p.noteCall(route, &req), p.outageFor(req.node, route) })
 		var code string
 		defer p.locked(func() { p.noteEnd(route, &req, c, code) })
 		risk := 6

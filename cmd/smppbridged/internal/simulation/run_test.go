@@ -42,7 +42,13 @@ type simulation struct {
 	history
 }
 
-func simulate(t *testing.T, w *world, dir string) reach {
+// A coverage tells what a run has tested.
+type coverage struct {
+	Reach              reach
+	APICuts, Handovers int // the cuts from the API, and those after which another node has sent
+}
+
+func simulate(t *testing.T, w *world, dir string) coverage {
 	time.Sleep(time.Until(w.start.Add(-otherProgramLead))) // A bubble begins in the year 2000.
 	s := &simulation{world: w, t: t, dir: dir, net: memnet.New()}
 	s.byToken, s.bySource, s.reports = map[recipient]*message{}, map[recipient]*message{}, map[reportKey]*push{}
@@ -78,6 +84,9 @@ func simulate(t *testing.T, w *world, dir string) reach {
 			}
 			s.runCalm()
 		})
+		if s.has(apiCut) {
+			s.cutLeaderFromAPI(d)
+		}
 		if s.has(longOutage) {
 			s.runLongOutage(d)
 		}
@@ -104,7 +113,7 @@ func simulate(t *testing.T, w *world, dir string) reach {
 	j := newJudge(s)
 	j.run()
 	t.Log(s.summary())
-	return j.measureReach()
+	return coverage{Reach: j.measureReach(), APICuts: len(j.apiCuts()), Handovers: count(j.apiCuts(), j.successorSends)}
 }
 
 // found starts the cluster, which takes its first policy from the nodes' options.
@@ -213,7 +222,7 @@ func (s *simulation) runLongOutage(d *dice) {
 		if time.Sleep(100 * ms); i > 2*circuitFailures {
 			time.Sleep(d.duration(sec, 3*sec))
 		}
-		s.submitCodes(d, 1)
+		s.submitPlain(d, otp, 1)
 	}
 }
 
@@ -221,16 +230,16 @@ func (s *simulation) runLongOutage(d *dice) {
 // follow, because a spare route may have taken the first ones.
 func (s *simulation) changeLeaderInOutage(d *dice) {
 	time.Sleep(2 * callTimeout)
-	s.submitCodes(d, 2*circuitFailures)
+	s.submitPlain(d, otp, 2*circuitFailures)
 	time.Sleep(sec)
 	nodes := s.members()
 	pick(d, s.restartNode, s.killNode, s.transfer)(d, slices.Index(nodes[:], s.leader()))
-	s.submitCodes(d, 2*circuitFailures)
+	s.submitPlain(d, otp, 2*circuitFailures)
 }
 
-func (s *simulation) submitCodes(d *dice, n int) {
+func (s *simulation) submitPlain(d *dice, c class, n int) {
 	for range n {
-		m := s.traffic.plain(s.traffic.anyAccount(d), otp, s.traffic.newPhone(goodSuffix))
+		m := s.traffic.plain(s.traffic.anyAccount(d), c, s.traffic.newPhone(goodSuffix))
 		s.traffic.begin(d, func(d *dice) { s.traffic.clients[m.account].submit(d, m) })
 	}
 }

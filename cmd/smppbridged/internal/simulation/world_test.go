@@ -89,6 +89,7 @@ const (
 	drains     feature = "drains"
 	newMember  feature = "a new member"
 	blackout   feature = "a blackout"
+	apiCut     feature = "a cut from the API" // of the leader alone
 	shortLog   feature = "a short log"
 	longCalm   feature = "a long calm" // the nodes run until the last report has come
 
@@ -223,6 +224,9 @@ func drawWorld(seed uint64) *world {
 	}
 	if seed%3 == 1 {
 		w.features = append(w.features, internalErrors)
+	}
+	if seed%4 == 2 {
+		w.features = append(w.features, apiCut)
 	}
 	w.first.qps = 1000
 	if seed%4 == 3 { // By chance, thirty seeds could have too few backlogs.
