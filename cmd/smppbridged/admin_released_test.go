@@ -14,36 +14,37 @@ import (
 // Only the structure of each response is kept: all values are zero, and lists have at most one
 // element.
 func TestReleasedAdminRequestsWorkWithoutUsers(t *testing.T) {
-	t.Parallel()
-	text, err := os.ReadFile("testdata/released_admin_api.json")
-	if err != nil {
-		t.Fatal(err)
-	}
-	var recorded []struct {
-		Request string
-		Status  int
-		Answer  any
-	}
-	if err := json.Unmarshal(text, &recorded); err != nil {
-		t.Fatal(err)
-	}
-	s := startAPISite(t)
-	s.eventually("the template catalog is loaded", func() bool {
-		accounts := decoded[adminapi.Catalogs](s.system, "/v1/catalog").Accounts
-		return len(accounts) > 0 && len(accounts[0].Templates) > 0
+	inFakeTime(t, func(t *testing.T) {
+		text, err := os.ReadFile("testdata/released_admin_api.json")
+		if err != nil {
+			t.Fatal(err)
+		}
+		var recorded []struct {
+			Request string
+			Status  int
+			Answer  any
+		}
+		if err := json.Unmarshal(text, &recorded); err != nil {
+			t.Fatal(err)
+		}
+		s := startAPISite(t)
+		s.eventually("the template catalog is loaded", func() bool {
+			accounts := decoded[adminapi.Catalogs](s.system, "/v1/catalog").Accounts
+			return len(accounts) > 0 && len(accounts[0].Templates) > 0
+		})
+		for _, released := range recorded {
+			resp, body := s.send("none", released.Request)
+			want(t, "status of "+released.Request, resp.StatusCode, released.Status)
+			if released.Answer == nil {
+				continue
+			}
+			var got any
+			if err := json.Unmarshal(body, &got); err != nil {
+				t.Fatalf("%s: %v", released.Request, err)
+			}
+			wantReleasedFields(t, released.Request+": answer", got, released.Answer)
+		}
 	})
-	for _, released := range recorded {
-		resp, body := s.send("none", released.Request)
-		want(t, "status of "+released.Request, resp.StatusCode, released.Status)
-		if released.Answer == nil {
-			continue
-		}
-		var got any
-		if err := json.Unmarshal(body, &got); err != nil {
-			t.Fatalf("%s: %v", released.Request, err)
-		}
-		wantReleasedFields(t, released.Request+": answer", got, released.Answer)
-	}
 }
 
 // wantReleasedFields compares a current response with a recorded response. Every recorded field

@@ -81,7 +81,7 @@ func (s *apiSite) send(role, line string, headers ...string) (*http.Response, []
 		name, value, _ := strings.Cut(header, ": ")
 		req.Header.Set(name, value)
 	}
-	resp, err := (&http.Transport{DisableKeepAlives: true}).RoundTrip(req)
+	resp, err := (&http.Transport{DialContext: dialContext, DisableKeepAlives: true}).RoundTrip(req)
 	if err != nil {
 		s.t.Fatal(err)
 	}
@@ -124,63 +124,65 @@ func asOperation(pattern string) string {
 }
 
 func TestAdminOpenAPIHasTheServedRoutesAndTheirRoles(t *testing.T) {
-	t.Parallel()
-	s := startAPISite(t)
-	mux, roles := s.AdminAPI().Routes(), map[string]string{}
-	for _, call := range adminCalls {
-		req, _ := s.newRequest(call.request)
-		_, pattern := mux.Handler(req)
-		roles[asOperation(pattern)] = cmp.Or(roles[asOperation(pattern)], call.role)
-	}
-	var doc struct {
-		Paths map[string]map[string]map[string]any
-	}
-	if err := json.Unmarshal(s.document, &doc); err != nil {
-		t.Fatal(err)
-	}
-	unserved := s.validator.Operations()
-	for _, pattern := range openapitest.Patterns(mux) {
-		op := asOperation(pattern)
-		method, path, _ := strings.Cut(op, " ")
-		if got := doc.Paths[path][strings.ToLower(method)]["x-role"]; got != roles[op] {
-			t.Errorf("%s: x-role in the document = %v, role in adminCalls = %q; want the same role in both", op, got, roles[op])
+	inFakeTime(t, func(t *testing.T) {
+		s := startAPISite(t)
+		mux, roles := s.AdminAPI().Routes(), map[string]string{}
+		for _, call := range adminCalls {
+			req, _ := s.newRequest(call.request)
+			_, pattern := mux.Handler(req)
+			roles[asOperation(pattern)] = cmp.Or(roles[asOperation(pattern)], call.role)
 		}
-		unserved = slices.DeleteFunc(unserved, func(other string) bool { return other == op })
-	}
-	if len(unserved) > 0 {
-		t.Errorf("the node does not serve the documented operations %q", unserved)
-	}
+		var doc struct {
+			Paths map[string]map[string]map[string]any
+		}
+		if err := json.Unmarshal(s.document, &doc); err != nil {
+			t.Fatal(err)
+		}
+		unserved := s.validator.Operations()
+		for _, pattern := range openapitest.Patterns(mux) {
+			op := asOperation(pattern)
+			method, path, _ := strings.Cut(op, " ")
+			if got := doc.Paths[path][strings.ToLower(method)]["x-role"]; got != roles[op] {
+				t.Errorf("%s: x-role in the document = %v, role in adminCalls = %q; want the same role in both", op, got, roles[op])
+			}
+			unserved = slices.DeleteFunc(unserved, func(other string) bool { return other == op })
+		}
+		if len(unserved) > 0 {
+			t.Errorf("the node does not serve the documented operations %q", unserved)
+		}
+	})
 }
 
 func TestEveryAdminOperationRequiresItsRoleAndIsAudited(t *testing.T) {
-	t.Parallel()
-	s := startAPISite(t)
-	s.addUsers()
-	for _, call := range adminCalls {
-		s.expectRefusals(call)
-		if call.status == refusalsOnly {
-			continue
-		}
-		awaitForks() // The undrain opens the ports again.
-		known := len(s.auditEntries())
-		answer := string(s.expect(call.status, call.role, call.request))
-		if needsAuditEntry(call.request) && len(s.auditEntries()) == known {
-			t.Errorf("%s has no audit entry", call.request)
-		}
-		for _, secret := range []string{phone, "private\"", "$argon2id", simSecret, callbackSecret} {
-			if (call.role == "view" || call.role == "none") && strings.Contains(answer, secret) {
-				t.Errorf("the response to %s reveals %q to a user with the role %s", call.request, secret, call.role)
+	inFakeTime(t, func(t *testing.T) {
+		s := startAPISite(t)
+		s.addUsers()
+		for _, call := range adminCalls {
+			s.expectRefusals(call)
+			if call.status == refusalsOnly {
+				continue
+			}
+			awaitForks() // The undrain opens the ports again.
+			known := len(s.auditEntries())
+			answer := string(s.expect(call.status, call.role, call.request))
+			if needsAuditEntry(call.request) && len(s.auditEntries()) == known {
+				t.Errorf("%s has no audit entry", call.request)
+			}
+			for _, secret := range []string{phone, "private\"", "$argon2id", simSecret, callbackSecret} {
+				if (call.role == "view" || call.role == "none") && strings.Contains(answer, secret) {
+					t.Errorf("the response to %s reveals %q to a user with the role %s", call.request, secret, call.role)
+				}
+			}
+			if req, body := s.newRequest(call.request); body != "" && req.URL.Path != uploadPath { // An upload is not JSON.
+				if err := s.validator.Request(req.Method, req.URL.Path, []byte(body)); err != nil {
+					t.Errorf("%s: %v", call.request, err)
+				}
+			}
+			if call.request == "POST /v1/logout" || strings.HasPrefix(call.request, "POST /v1/password") {
+				s.logInViewer()
 			}
 		}
-		if req, body := s.newRequest(call.request); body != "" && req.URL.Path != uploadPath { // An upload is not JSON.
-			if err := s.validator.Request(req.Method, req.URL.Path, []byte(body)); err != nil {
-				t.Errorf("%s: %v", call.request, err)
-			}
-		}
-		if call.request == "POST /v1/logout" || strings.HasPrefix(call.request, "POST /v1/password") {
-			s.logInViewer()
-		}
-	}
+	})
 }
 
 // expectRefusals sends unauthorized variants of an admin request. The node must refuse a

@@ -26,7 +26,7 @@ func request(t *testing.T, method, url, body string) (int, string) {
 		t.Fatal(err)
 	}
 	// Keep-alives are off, because idle connections would delay the node's shutdown.
-	client := &http.Client{Transport: &http.Transport{DisableKeepAlives: true}}
+	client := &http.Client{Transport: &http.Transport{DialContext: dialContext, DisableKeepAlives: true}}
 	resp, err := client.Do(req)
 	if err != nil {
 		return 0, err.Error()
@@ -46,14 +46,10 @@ func (s *system) admin(method, path string) (int, string) {
 }
 
 // push sends a POST request to the callback listener, where providers post their delivery
-// reports. On a busy machine, the node can answer 503. The request is then repeated.
+// reports.
 func (s *system) push(path, body string) (code int, answer string) {
 	s.t.Helper()
-	s.eventually("an answer other than 503", func() bool {
-		code, answer = request(s.t, http.MethodPost, "http://"+s.CallbackAddr.String()+path, body)
-		return code != http.StatusServiceUnavailable
-	})
-	return code, answer
+	return request(s.t, http.MethodPost, "http://"+s.CallbackAddr.String()+path, body)
 }
 
 // decoded gets and decodes a JSON document from the admin listener.
@@ -71,24 +67,22 @@ func decoded[T any](s *system, path string) (v T) {
 
 // During startup and shutdown, /healthz succeeds but /readyz fails.
 func TestReadyOnlyWhenReady(t *testing.T) {
-	t.Parallel()
-	s := startSystem(t, func(o *node.Options) { // Long timeouts give testStopping time to inspect the draining node.
-		o.DrainTime, o.SMPP.ResponseTimeout = configs.Duration(time.Minute), configs.Duration(time.Minute)
+	inFakeTime(t, func(t *testing.T) {
+		s := startSystem(t, func(o *node.Options) { // Long timeouts give testStopping time to inspect the draining node.
+			o.DrainTime, o.SMPP.ResponseTimeout = configs.Duration(time.Minute), configs.Duration(time.Minute)
+		})
+		code, body := s.admin(http.MethodGet, "/readyz")
+		if code != http.StatusOK || !strings.Contains(body, `"ready"`) {
+			t.Errorf("/readyz of a running node = %d %s, want 200 and ready", code, body)
+		}
+		subtest(t, "starting", func(t *testing.T) { testStarting(t, s) })
+		subtest(t, "stopping", func(t *testing.T) { testStopping(t, s) })
 	})
-	code, body := s.admin(http.MethodGet, "/readyz")
-	if code != http.StatusOK || !strings.Contains(body, `"ready"`) {
-		t.Errorf("/readyz of a running node = %d %s, want 200 and ready", code, body)
-	}
-	t.Run("starting", func(t *testing.T) { testStarting(t, s) })
-	t.Run("stopping", func(t *testing.T) { testStopping(t, s) })
 }
 
 // testStarting starts a second node on the data directory of the running node s. The second
 // node has to wait for a file lock. During that wait, /healthz must succeed and /readyz must
 // fail.
-//
-// The second node exits after two seconds. On a busy machine, that can happen before the test
-// has sent all its requests. The test therefore tolerates refused and closed connections.
 func testStarting(t *testing.T, s *system) {
 	opts := s.opts
 	opts.HTTP.Listen = freeAddr(t)
@@ -107,7 +101,7 @@ func testStarting(t *testing.T, s *system) {
 		"GET /v1/messages/0000000001": http.StatusServiceUnavailable, "POST /v1/pause": http.StatusServiceUnavailable,
 	} {
 		method, path, _ := strings.Cut(path, " ")
-		if code, body := request(t, method, url+path, ""); code != want && code != 0 {
+		if code, body := request(t, method, url+path, ""); code != want {
 			t.Errorf("%s during startup: response = %d %s, want status %d", path, code, body, want)
 		}
 	}
@@ -150,141 +144,144 @@ type statusDoc struct {
 
 // A paused node accepts messages but sends none. /v1/status shows the pause.
 func TestStatusPauseResume(t *testing.T) {
-	t.Parallel()
-	s := startSystem(t)
-	c := s.bind("test", smpp.Transceiver)
-	code, _ := s.admin(http.MethodGet, "/v1/pause")
-	want(t, "GET /v1/pause", code, http.StatusMethodNotAllowed)
-	want(t, "paused after the GET request", s.Bridge.Paused(), false)
-	code, body := s.admin(http.MethodPost, "/v1/pause")
-	if code != http.StatusOK || !strings.Contains(body, `"paused": true`) {
-		t.Errorf("POST /v1/pause: %d %s", code, body)
-	}
-	first := c.mustSubmit(phone, "private")
-	s.sync()
-	d := decoded[statusDoc](s, "/v1/status")
-	want(t, "node", d.Node, "n1")
-	want(t, "leader", d.Leader, "n1")
-	want(t, "ready", d.Ready, "ready")
-	want(t, "paused", d.Paused, true)
-	want(t, "policy_version", d.PolicyVersion, uint64(1))
-	want(t, "accepted messages", d.Messages["accepted"], uint64(1))
-	want(t, "binds", len(d.Binds), 1)
+	inFakeTime(t, func(t *testing.T) {
+		s := startSystem(t)
+		c := s.bind("test", smpp.Transceiver)
+		code, _ := s.admin(http.MethodGet, "/v1/pause")
+		want(t, "GET /v1/pause", code, http.StatusMethodNotAllowed)
+		want(t, "paused after the GET request", s.Bridge.Paused(), false)
+		code, body := s.admin(http.MethodPost, "/v1/pause")
+		if code != http.StatusOK || !strings.Contains(body, `"paused": true`) {
+			t.Errorf("POST /v1/pause: %d %s", code, body)
+		}
+		first := c.mustSubmit(phone, "private")
+		s.sync()
+		d := decoded[statusDoc](s, "/v1/status")
+		want(t, "node", d.Node, "n1")
+		want(t, "leader", d.Leader, "n1")
+		want(t, "ready", d.Ready, "ready")
+		want(t, "paused", d.Paused, true)
+		want(t, "policy_version", d.PolicyVersion, uint64(1))
+		want(t, "accepted messages", d.Messages["accepted"], uint64(1))
+		want(t, "binds", len(d.Binds), 1)
 
-	// Let some time pass by submitting more messages. If the pause were broken, the node would
-	// send the first message during this time.
-	for range 20 {
-		c.mustSubmit(phone, "private")
-	}
-	want(t, "SMS sent while paused", s.smsCount(phone), 0)
-	code, body = s.admin(http.MethodPost, "/v1/resume")
-	if code != http.StatusOK || !strings.Contains(body, `"paused": false`) {
-		t.Errorf("POST /v1/resume: %d %s", code, body)
-	}
-	want(t, "receipt state", c.receipt(first).State, smpp.StateDelivered)
-	s.eventually("all messages are final", func() bool { return decoded[statusDoc](s, "/v1/status").Messages["final"] == 21 })
-	want(t, "paused after resume", decoded[statusDoc](s, "/v1/status").Paused, false)
+		// Let some time pass by submitting more messages. If the pause were broken, the node would
+		// send the first message during this time.
+		for range 20 {
+			c.mustSubmit(phone, "private")
+		}
+		want(t, "SMS sent while paused", s.smsCount(phone), 0)
+		code, body = s.admin(http.MethodPost, "/v1/resume")
+		if code != http.StatusOK || !strings.Contains(body, `"paused": false`) {
+			t.Errorf("POST /v1/resume: %d %s", code, body)
+		}
+		want(t, "receipt state", c.receipt(first).State, smpp.StateDelivered)
+		s.eventually("all messages are final", func() bool { return decoded[statusDoc](s, "/v1/status").Messages["final"] == 21 })
+		want(t, "paused after resume", decoded[statusDoc](s, "/v1/status").Paused, false)
+	})
 }
 
 // /v1/messages/{id} shows a message's state, but neither its text nor the full phone number.
 func TestWhereIsMySMS(t *testing.T) {
-	t.Parallel()
-	s := startSystem(t, func(o *node.Options) { o.Paused = true })
-	c := s.bind("test", smpp.Transceiver)
-	began := time.Now().Truncate(time.Millisecond)
-	id := c.mustSubmit("+86 139-1234-5678", "private", func(m *smpp.SubmitSM) { m.ValidityPeriod = "000000001000000R" })
-	answered := time.Now()
-	w := decoded[bridge.Where](s, "/v1/messages/"+id)
-	want(t, "state", w.State, "accepted")
-	if at := w.ExpiresAt.Add(-10 * time.Minute); at.Before(began) || at.After(answered) {
-		t.Errorf("expiry minus 10 minutes = %v, want between %v and %v", at, began, answered)
-	}
-	s.Bridge.Resume()
-	c.receipt(id)
-	w = decoded[bridge.Where](s, "/v1/messages/"+id)
-	want(t, "message_id", w.MessageID, id)
-	want(t, "system_id", w.SystemID, "test")
-	want(t, "phone", w.Phone, "139****5678")
-	want(t, "template_code", w.Template, "SMS_100000003")
-	want(t, "state", w.State, "final")
-	want(t, "message_state", w.Ending, uint8(smpp.StateDelivered))
-	want(t, "attempts", w.Tries, 1)
-	want(t, "route", w.Route, "sim")
-	if e := s.sim.Ledger()[0]; w.OutID != e.OutID || w.BizID != e.BizID || w.DoneAt.Before(w.AcceptedAt) {
-		t.Errorf("out_id, biz_id or done_at do not match the simulator's record: %+v", w)
-	}
-	_, body := s.admin(http.MethodGet, "/v1/messages/"+id)
-	for _, secret := range []string{phone, "139-1234", "private", password} {
-		if strings.Contains(body, secret) {
-			t.Errorf("the response contains private data")
+	inFakeTime(t, func(t *testing.T) {
+		s := startSystem(t, func(o *node.Options) { o.Paused = true })
+		c := s.bind("test", smpp.Transceiver)
+		began := time.Now().Truncate(time.Millisecond)
+		id := c.mustSubmit("+86 139-1234-5678", "private", func(m *smpp.SubmitSM) { m.ValidityPeriod = "000000001000000R" })
+		answered := time.Now()
+		w := decoded[bridge.Where](s, "/v1/messages/"+id)
+		want(t, "state", w.State, "accepted")
+		if at := w.ExpiresAt.Add(-10 * time.Minute); at.Before(began) || at.After(answered) {
+			t.Errorf("expiry minus 10 minutes = %v, want between %v and %v", at, began, answered)
 		}
-	}
-	for path, want := range map[string]int{
-		"/v1/messages/00000fffff":                            http.StatusNotFound,
-		"/v1/messages/ffffffffffffffff":                      http.StatusNotFound,
-		"/v1/messages/0":                                     http.StatusBadRequest,
-		"/v1/messages/":                                      http.StatusNotFound,
-		"/v1/messages/hello":                                 http.StatusBadRequest,
-		"/v1/messages/-1":                                    http.StatusBadRequest,
-		"/v1/messages/10000000000000000":                     http.StatusBadRequest,
-		"/v1/messages/" + strings.Repeat("0", 2000) + "%00":  http.StatusBadRequest,
-		"/v1/messages/" + id + "/text":                       http.StatusNotFound,
-		"/v1/nothing":                                        http.StatusNotFound,
-		"/callback/" + s.opts.CallbackSecret + "/smsreport/": http.StatusNotFound,
-	} {
-		if code, body := s.admin(http.MethodGet, path); code != want {
-			t.Errorf("GET %.40s: response = %d %.80s, want status %d", path, code, body, want)
+		s.Bridge.Resume()
+		c.receipt(id)
+		w = decoded[bridge.Where](s, "/v1/messages/"+id)
+		want(t, "message_id", w.MessageID, id)
+		want(t, "system_id", w.SystemID, "test")
+		want(t, "phone", w.Phone, "139****5678")
+		want(t, "template_code", w.Template, "SMS_100000003")
+		want(t, "state", w.State, "final")
+		want(t, "message_state", w.Ending, uint8(smpp.StateDelivered))
+		want(t, "attempts", w.Tries, 1)
+		want(t, "route", w.Route, "sim")
+		if e := s.sim.Ledger()[0]; w.OutID != e.OutID || w.BizID != e.BizID || w.DoneAt.Before(w.AcceptedAt) {
+			t.Errorf("out_id, biz_id or done_at do not match the simulator's record: %+v", w)
 		}
-	}
+		_, body := s.admin(http.MethodGet, "/v1/messages/"+id)
+		for _, secret := range []string{phone, "139-1234", "private", password} {
+			if strings.Contains(body, secret) {
+				t.Errorf("the response contains private data")
+			}
+		}
+		for path, want := range map[string]int{
+			"/v1/messages/00000fffff":                            http.StatusNotFound,
+			"/v1/messages/ffffffffffffffff":                      http.StatusNotFound,
+			"/v1/messages/0":                                     http.StatusBadRequest,
+			"/v1/messages/":                                      http.StatusNotFound,
+			"/v1/messages/hello":                                 http.StatusBadRequest,
+			"/v1/messages/-1":                                    http.StatusBadRequest,
+			"/v1/messages/10000000000000000":                     http.StatusBadRequest,
+			"/v1/messages/" + strings.Repeat("0", 2000) + "%00":  http.StatusBadRequest,
+			"/v1/messages/" + id + "/text":                       http.StatusNotFound,
+			"/v1/nothing":                                        http.StatusNotFound,
+			"/callback/" + s.opts.CallbackSecret + "/smsreport/": http.StatusNotFound,
+		} {
+			if code, body := s.admin(http.MethodGet, path); code != want {
+				t.Errorf("GET %.40s: response = %d %.80s, want status %d", path, code, body, want)
+			}
+		}
+	})
 }
 
 // The provider posts delivery reports to a callback URL that contains a secret. Only a valid
 // report with the right secret may change a message's state.
 func TestPushedReport(t *testing.T) {
-	t.Parallel()
-	s := startSystem(t)
-	s.fault(aliyunsim.Fault{Kind: aliyunsim.FaultReportNone}) // A query must not find a result either.
-	c := s.bind("test", smpp.Transceiver)
-	id := c.mustSubmit(phone, "private")
-	s.eventually("the message is sent", func() bool { return s.state(id) == store.StateSent })
-	e := s.sim.Ledger()[0]
-	report := fmt.Sprintf(`{"phone_number":%q,"success":false,"err_code":"MOBILE_NOT_ON_SERVICE","err_msg":"x",`+
-		`"send_time":"2026-01-02 03:04:05","report_time":"2026-01-02 03:04:06","sms_size":"1","biz_id":%q,"out_id":%q}`, e.Phone, e.BizID, e.OutID)
-	right := "/callback/" + callbackSecret
-	for _, c := range []struct {
-		name, path, body string
-		want             int
-	}{
-		{"a wrong secret", "/callback/a-secret-of-callback/smsreport", "[" + report + "]", http.StatusNotFound},
-		{"no secret", "/callback//smsreport", "[" + report + "]", http.StatusNotFound},
-		{"another path", right + "/other", "[" + report + "]", http.StatusNotFound},
-		{"a body that is not JSON", right + "/smsreport", "hello, private", http.StatusBadRequest},
-		{"nothing", right + "/smsreport", "", http.StatusBadRequest},
-		{"truncated JSON", right + "/smsreport", "[" + report[:40], http.StatusBadRequest},
-		{"a list without a valid report", right + "/smsreport", `[{"hello":1},[],7,null]`, http.StatusBadRequest},
-		{"an empty list", right + "/smsreport", "[]", http.StatusOK},
-		{"body too large", right + "/smsreport", "[" + strings.Repeat(" ", 4<<20) + report + "]", http.StatusRequestEntityTooLarge},
-		{"a report for an unknown message", right + "/smsreport",
-			"[" + strings.NewReplacer(e.OutID, "x"+e.OutID, e.BizID, "1^0").Replace(report) + "]", http.StatusOK},
-	} {
-		if code, body := s.push(c.path, c.body); code != c.want {
-			t.Errorf("%s: response = %d %.80s, want status %d", c.name, code, body, c.want)
+	inFakeTime(t, func(t *testing.T) {
+		s := startSystem(t)
+		s.fault(aliyunsim.Fault{Kind: aliyunsim.FaultReportNone}) // A query must not find a result either.
+		c := s.bind("test", smpp.Transceiver)
+		id := c.mustSubmit(phone, "private")
+		s.eventually("the message is sent", func() bool { return s.state(id) == store.StateSent })
+		e := s.sim.Ledger()[0]
+		report := fmt.Sprintf(`{"phone_number":%q,"success":false,"err_code":"MOBILE_NOT_ON_SERVICE","err_msg":"x",`+
+			`"send_time":"2026-01-02 03:04:05","report_time":"2026-01-02 03:04:06","sms_size":"1","biz_id":%q,"out_id":%q}`, e.Phone, e.BizID, e.OutID)
+		right := "/callback/" + callbackSecret
+		for _, c := range []struct {
+			name, path, body string
+			want             int
+		}{
+			{"a wrong secret", "/callback/a-secret-of-callback/smsreport", "[" + report + "]", http.StatusNotFound},
+			{"no secret", "/callback//smsreport", "[" + report + "]", http.StatusNotFound},
+			{"another path", right + "/other", "[" + report + "]", http.StatusNotFound},
+			{"a body that is not JSON", right + "/smsreport", "hello, private", http.StatusBadRequest},
+			{"nothing", right + "/smsreport", "", http.StatusBadRequest},
+			{"truncated JSON", right + "/smsreport", "[" + report[:40], http.StatusBadRequest},
+			{"a list without a valid report", right + "/smsreport", `[{"hello":1},[],7,null]`, http.StatusBadRequest},
+			{"an empty list", right + "/smsreport", "[]", http.StatusOK},
+			{"body too large", right + "/smsreport", "[" + strings.Repeat(" ", 4<<20) + report + "]", http.StatusRequestEntityTooLarge},
+			{"a report for an unknown message", right + "/smsreport",
+				"[" + strings.NewReplacer(e.OutID, "x"+e.OutID, e.BizID, "1^0").Replace(report) + "]", http.StatusOK},
+		} {
+			if code, body := s.push(c.path, c.body); code != c.want {
+				t.Errorf("%s: response = %d %.80s, want status %d", c.name, code, body, c.want)
+			}
+			want(t, "state after "+c.name, s.state(id), store.StateSent)
 		}
-		want(t, "state after "+c.name, s.state(id), store.StateSent)
-	}
-	code, _ := request(t, http.MethodGet, "http://"+s.CallbackAddr.String()+right+"/smsreport", "")
-	want(t, "GET", code, http.StatusOK)
+		code, _ := request(t, http.MethodGet, "http://"+s.CallbackAddr.String()+right+"/smsreport", "")
+		want(t, "GET", code, http.StatusOK)
 
-	// Post the same delivery report twice. The duplicate must change nothing.
-	for range 2 {
-		code, body := s.push(right+"/smsup", `[{"hello":1},`+report+"]")
-		if code != http.StatusOK || !strings.Contains(body, `"code":0`) {
-			t.Fatalf("push of the delivery report: response = %d %s, want success", code, body)
+		// Post the same delivery report twice. The duplicate must change nothing.
+		for range 2 {
+			code, body := s.push(right+"/smsup", `[{"hello":1},`+report+"]")
+			if code != http.StatusOK || !strings.Contains(body, `"code":0`) {
+				t.Fatalf("push of the delivery report: response = %d %s, want success", code, body)
+			}
 		}
-	}
-	r := c.receipt(id)
-	want(t, "receipt state", r.State, smpp.StateUndeliverable)
-	second := c.mustSubmit(phone, "private")
-	s.eventually("the second message is sent", func() bool { return s.state(second) == store.StateSent })
-	want(t, "receipts", len(c.receipts), 1)
+		r := c.receipt(id)
+		want(t, "receipt state", r.State, smpp.StateUndeliverable)
+		second := c.mustSubmit(phone, "private")
+		s.eventually("the second message is sent", func() bool { return s.state(second) == store.StateSent })
+		want(t, "receipts", len(c.receipts), 1)
+	})
 }

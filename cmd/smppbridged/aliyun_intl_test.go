@@ -35,7 +35,7 @@ func startIntlSystem(t *testing.T, timeout time.Duration, moreRoutes string, fau
 	cfg.International, cfg.Faults, cfg.Seed = true, faults, 28
 	cfg.Reports = aliyunsim.ReportConfig{Delay: 20 * time.Millisecond, Retries: retryEvery(50*time.Millisecond, 1000)}
 	cfg.Outcomes = map[string]aliyunsim.Outcome{"9991": {ErrCode: "INVALID_NUMBER"}, "9992": {ErrCode: "EXPIRED"}, "9993": {Code: "PhoneNumber.Illegal"}}
-	sim, err := aliyunsim.New(cfg)
+	sim, err := aliyunsim.New(onTestNetwork(cfg))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -49,35 +49,36 @@ func startIntlSystem(t *testing.T, timeout time.Duration, moreRoutes string, fau
 }
 
 func TestAliyunIntlCarriesCodesAlone(t *testing.T) {
-	t.Parallel()
-	china, addr := newSimulator(t)
-	if err := china.SetFaults(aliyunsim.Faults{{Kind: aliyunsim.FaultBusiness, Code: "isv.OUT_OF_SERVICE"}}); err != nil {
-		t.Fatal(err)
-	}
-	s := startIntlSystem(t, 20*time.Second, `  - {name: china, account: china, plain: true, timeout: 20s, endpoint: "`+addr+`"}`,
-		aliyunsim.Fault{Kind: aliyunsim.FaultDrop, Executed: true, Suffix: "9994"})
-	c := s.bind("otp", smpp.Transceiver)
-	for _, tt := range []struct {
-		number, state string
-		sent          int
-	}{
-		{"8613912345678", "DELIVRD", 1},
-		{"447700900123", "DELIVRD", 1},
-		{"85291239991", "UNDELIV", 1},
-		{"85291239992", "EXPIRED", 1},
-		{"85291239993", "REJECTD", 0},
-		// The simulator drops the API response for this number. The node must use the TaskId in
-		// the delivery report to find the message.
-		{"85291239994", "DELIVRD", 1},
-	} {
-		r := c.receipt(c.mustSubmit("+"+tt.number, intlText))
-		if r.State.String() != tt.state || s.smsCount(tt.number) != tt.sent {
-			t.Errorf("%s: got receipt state %v and %d SMS, want %s and %d", tt.number, r.State, s.smsCount(tt.number), tt.state, tt.sent)
+	inFakeTime(t, func(t *testing.T) {
+		china, addr := newSimulator(t)
+		if err := china.SetFaults(aliyunsim.Faults{{Kind: aliyunsim.FaultBusiness, Code: "isv.OUT_OF_SERVICE"}}); err != nil {
+			t.Fatal(err)
 		}
-	}
-	if e := s.sim.Ledger()[1]; e.Sign != "Bank" || !strings.Contains(e.Params, intlText) {
-		t.Errorf("SMS abroad = %+v, want the submitted text from the sender Bank", e)
-	}
+		s := startIntlSystem(t, 20*time.Second, `  - {name: china, account: china, plain: true, timeout: 20s, endpoint: "`+addr+`"}`,
+			aliyunsim.Fault{Kind: aliyunsim.FaultDrop, Executed: true, Suffix: "9994"})
+		c := s.bind("otp", smpp.Transceiver)
+		for _, tt := range []struct {
+			number, state string
+			sent          int
+		}{
+			{"8613912345678", "DELIVRD", 1},
+			{"447700900123", "DELIVRD", 1},
+			{"85291239991", "UNDELIV", 1},
+			{"85291239992", "EXPIRED", 1},
+			{"85291239993", "REJECTD", 0},
+			// The simulator drops the API response for this number. The node must use the TaskId in
+			// the delivery report to find the message.
+			{"85291239994", "DELIVRD", 1},
+		} {
+			r := c.receipt(c.mustSubmit("+"+tt.number, intlText))
+			if r.State.String() != tt.state || s.smsCount(tt.number) != tt.sent {
+				t.Errorf("%s: got receipt state %v and %d SMS, want %s and %d", tt.number, r.State, s.smsCount(tt.number), tt.state, tt.sent)
+			}
+		}
+		if e := s.sim.Ledger()[1]; e.Sign != "Bank" || !strings.Contains(e.Params, intlText) {
+			t.Errorf("SMS abroad = %+v, want the submitted text from the sender Bank", e)
+		}
+	})
 }
 
 // intlFaults returns a mix of simulator faults. If loseRequests is true, some faults discard
@@ -133,10 +134,8 @@ func TestAliyunIntlSendsOnceUnderFaults(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs with LONG=1")
 	}
-	t.Parallel()
 	for loseRequests, timeout := range map[bool]time.Duration{false: 20 * time.Second, true: 2 * time.Second} {
-		t.Run(fmt.Sprint("lose requests ", loseRequests), func(t *testing.T) {
-			t.Parallel()
+		runInFakeTime(t, fmt.Sprint("lose requests ", loseRequests), func(t *testing.T) {
 			s := startIntlSystem(t, timeout, "", intlFaults(loseRequests)...)
 			numbers := sendThroughFaults(s)
 			c, results := s.bind("otp", smpp.Receiver), map[string]int{}
@@ -159,13 +158,14 @@ func TestAliyunIntlSendsOnceUnderFaults(t *testing.T) {
 }
 
 func TestAliyunIntlQueriesALostReport(t *testing.T) {
-	t.Parallel()
-	s := startIntlSystem(t, 20*time.Second, "", aliyunsim.Fault{Kind: aliyunsim.FaultReportLose, Count: 10})
-	numbers := sendThroughFaults(s)
-	c := s.bind("otp", smpp.Receiver)
-	for id := range numbers {
-		if got := c.receipt(id).State.String(); got != "DELIVRD" {
-			t.Errorf("state of message %s = %s, want DELIVRD", id, got)
+	inFakeTime(t, func(t *testing.T) {
+		s := startIntlSystem(t, 20*time.Second, "", aliyunsim.Fault{Kind: aliyunsim.FaultReportLose, Count: 10})
+		numbers := sendThroughFaults(s)
+		c := s.bind("otp", smpp.Receiver)
+		for id := range numbers {
+			if got := c.receipt(id).State.String(); got != "DELIVRD" {
+				t.Errorf("state of message %s = %s, want DELIVRD", id, got)
+			}
 		}
-	}
+	})
 }

@@ -29,63 +29,65 @@ import (
 func readyOverTLS(s *system, cert *x509.Certificate) bool {
 	roots := x509.NewCertPool()
 	roots.AddCert(cert)
-	client := http.Client{Transport: &http.Transport{DisableKeepAlives: true, TLSClientConfig: &tls.Config{RootCAs: roots, ServerName: "localhost"}}}
+	client := http.Client{Transport: &http.Transport{DialContext: dialContext, DisableKeepAlives: true, TLSClientConfig: &tls.Config{RootCAs: roots, ServerName: "localhost"}}}
 	resp, err := client.Get("https://" + s.APIAddr.String() + httpapi.PathReady)
 	return err == nil && resp.Body.Close() == nil && resp.StatusCode == http.StatusOK
 }
 
 func TestAPIListenerReloadsCertificate(t *testing.T) {
-	t.Parallel()
-	files := configs.HTTPTLS{CertFile: filepath.Join(t.TempDir(), "cert"), KeyFile: filepath.Join(t.TempDir(), "key")}
-	api := configs.API{Listen: "127.0.0.1:0", TLS: files}
-	if _, err := nodefiles.Check(&configs.Node{API: api}); err == nil || !strings.HasPrefix(err.Error(), "api.tls: ") {
-		t.Errorf("Check with missing certificate files: error = %v, want an api.tls error", err)
-	}
-	first := writePair(t, files.CertFile, files.KeyFile)
-	s := startSystem(t, func(o *node.Options) { o.API = api })
-	s.eventually("/readyz succeeds over TLS", func() bool { return readyOverTLS(s, first) })
-	second := writePair(t, files.CertFile, files.KeyFile)
-	s.ReloadCertificates(t.Context())
-	if readyOverTLS(s, first) || !readyOverTLS(s, second) {
-		t.Error("the new certificate has not replaced the old one")
-	}
-	if len(node.ExpiringCertificates(s.Node, second.NotAfter.Add(-time.Minute))) == 0 {
-		t.Error("the node gives no warning although the certificate expires in one minute")
-	}
-	_, metrics := s.admin(http.MethodGet, "/metrics")
-	for _, name := range []string{`requests_total{code="200"} 2`, "request_seconds_count", "connections ", "certificate_expiry_timestamp_seconds"} {
-		if !strings.Contains(metrics, "\nsmppbridge_api_"+name) {
-			t.Errorf("the metric smppbridge_api_%s is missing", name)
+	inFakeTime(t, func(t *testing.T) {
+		files := configs.HTTPTLS{CertFile: filepath.Join(t.TempDir(), "cert"), KeyFile: filepath.Join(t.TempDir(), "key")}
+		api := configs.API{Listen: "127.0.0.1:0", TLS: files}
+		if _, err := nodefiles.Check(&configs.Node{API: api}); err == nil || !strings.HasPrefix(err.Error(), "api.tls: ") {
+			t.Errorf("Check with missing certificate files: error = %v, want an api.tls error", err)
 		}
-	}
-	if problems, err := testutil.GatherAndLint(s.Registry); err != nil || len(problems) > 0 {
-		t.Errorf("metric lint problems = %v, error = %v; want none", problems, err)
-	}
+		first := writePair(t, files.CertFile, files.KeyFile)
+		s := startSystem(t, func(o *node.Options) { o.API = api })
+		s.eventually("/readyz succeeds over TLS", func() bool { return readyOverTLS(s, first) })
+		second := writePair(t, files.CertFile, files.KeyFile)
+		s.ReloadCertificates(t.Context())
+		if readyOverTLS(s, first) || !readyOverTLS(s, second) {
+			t.Error("the new certificate has not replaced the old one")
+		}
+		if len(node.ExpiringCertificates(s.Node, second.NotAfter.Add(-time.Minute))) == 0 {
+			t.Error("the node gives no warning although the certificate expires in one minute")
+		}
+		_, metrics := s.admin(http.MethodGet, "/metrics")
+		for _, name := range []string{`requests_total{code="200"} 2`, "request_seconds_count", "connections ", "certificate_expiry_timestamp_seconds"} {
+			if !strings.Contains(metrics, "\nsmppbridge_api_"+name) {
+				t.Errorf("the metric smppbridge_api_%s is missing", name)
+			}
+		}
+		if problems, err := testutil.GatherAndLint(s.Registry); err != nil || len(problems) > 0 {
+			t.Errorf("metric lint problems = %v, error = %v; want none", problems, err)
+		}
+	})
 }
 
 func TestAPIListenerFinishesRequestsAtStop(t *testing.T) {
-	t.Parallel()
-	s := startSystem(t, func(o *node.Options) { o.API.Listen, o.DrainTime = "127.0.0.1:0", configs.Duration(waitTimeout) })
-	conn, err := net.Dial("tcp", s.APIAddr.String())
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer conn.Close()
-	answers := bufio.NewReader(conn)
-	expect := func(status int) {
-		t.Helper()
-		if resp, err := http.ReadResponse(answers, nil); err != nil || resp.StatusCode != status {
-			t.Fatalf("response = %v, error = %v; want status %d", resp, err, status)
+	inFakeTime(t, func(t *testing.T) {
+		s := startSystem(t, func(o *node.Options) { o.API.Listen, o.DrainTime = "127.0.0.1:0", configs.Duration(waitTimeout) })
+		conn, err := dial("tcp", s.APIAddr.String())
+		if err != nil {
+			t.Fatal(err)
 		}
-	}
-	const body = "content=private&phone=" + phone
-	fmt.Fprintf(conn, "POST %s HTTP/1.1\r\nHost: node\r\nAuthorization: Basic %s\r\nExpect: 100-continue\r\nContent-Length: %d\r\n\r\n",
-		httpapi.PathSend, base64.StdEncoding.EncodeToString([]byte("test:"+password)), len(body))
-	expect(http.StatusContinue)
-	go s.stop()
-	s.eventually("the end of the SMPP drain", func() bool { return strings.Contains(s.logs.String(), `step="SMPP drain"`) })
-	fmt.Fprint(conn, body)
-	expect(http.StatusOK)
+		defer conn.Close()
+		answers := bufio.NewReader(conn)
+		expect := func(status int) {
+			t.Helper()
+			if resp, err := http.ReadResponse(answers, nil); err != nil || resp.StatusCode != status {
+				t.Fatalf("response = %v, error = %v; want status %d", resp, err, status)
+			}
+		}
+		const body = "content=private&phone=" + phone
+		fmt.Fprintf(conn, "POST %s HTTP/1.1\r\nHost: node\r\nAuthorization: Basic %s\r\nExpect: 100-continue\r\nContent-Length: %d\r\n\r\n",
+			httpapi.PathSend, base64.StdEncoding.EncodeToString([]byte("test:"+password)), len(body))
+		expect(http.StatusContinue)
+		go s.stop()
+		s.eventually("the end of the SMPP drain", func() bool { return strings.Contains(s.logs.String(), `step="SMPP drain"`) })
+		fmt.Fprint(conn, body)
+		expect(http.StatusOK)
+	})
 }
 
 // runDevInProcess runs `smppbridged dev` inside the test process and waits until it is ready.
@@ -93,6 +95,7 @@ func TestAPIListenerFinishesRequestsAtStop(t *testing.T) {
 func runDevInProcess(t *testing.T, f devFlags) (output string, stop func()) {
 	t.Helper()
 	ctx, cancel := context.WithCancel(t.Context())
+	f.host = testHost()
 	r, w := io.Pipe()
 	go func() { w.CloseWithError(dev(ctx, f, w, io.Discard)) }()
 	stop = func() { cancel(); _, _ = io.Copy(io.Discard, r); awaitForks() }
@@ -108,59 +111,62 @@ func runDevInProcess(t *testing.T, f devFlags) (output string, stop func()) {
 }
 
 func TestDevAPIAvoidsUsedPortAndKeepsKey(t *testing.T) {
-	t.Parallel()
-	const free = "127.0.0.1:0"
-	used, err := net.Listen("tcp", free)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer used.Close()
-	f := devFlags{smpp: free, http: free, callback: free, cluster: free, sim: free, data: t.TempDir(), api: used.Addr().String(), apiAnyPort: true}
-	output, stop := runDevInProcess(t, f)
-	key := regexp.MustCompile(`whsec_\S+`).FindString(output)
-	curl := regexp.MustCompile(`curl -u (\S+) http://(\S+) -d (\S+) -d (\S+)`).FindStringSubmatch(output)
-	if key == "" || curl == nil {
-		t.Fatalf("the webhook key or the curl example is missing from the output:\n%s", output)
-	}
-	resp, err := http.Post("http://"+curl[1]+"@"+curl[2], "", strings.NewReader(curl[3]+"&"+curl[4]))
-	if err != nil || resp.StatusCode != http.StatusOK {
-		t.Fatalf("%s: response = %v, error = %v; want status 200", curl[0], resp, err)
-	}
-	resp.Body.Close()
-	_, faults, _ := strings.Cut(output, "\nfaults ")
-	if status, body := request(t, http.MethodPut, strings.Fields(faults)[0], "[]"); status/100 != 2 {
-		t.Errorf("PUT to the printed URL for faults: response = %d %s; want success", status, body)
-	}
-	stop()
-	if output, _ = runDevInProcess(t, f); !strings.Contains(output, key) {
-		t.Errorf("the webhook key changed after a restart:\n%s", output)
-	}
+	inFakeTime(t, func(t *testing.T) {
+		const free = "127.0.0.1:0"
+		used, err := listen("tcp", free)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer used.Close()
+		f := devFlags{smpp: free, http: free, callback: free, cluster: free, sim: free, data: t.TempDir(), api: used.Addr().String(), apiAnyPort: true}
+		output, stop := runDevInProcess(t, f)
+		key := regexp.MustCompile(`whsec_\S+`).FindString(output)
+		curl := regexp.MustCompile(`curl -u (\S+) http://(\S+) -d (\S+) -d (\S+)`).FindStringSubmatch(output)
+		if key == "" || curl == nil {
+			t.Fatalf("the webhook key or the curl example is missing from the output:\n%s", output)
+		}
+		resp, err := http.Post("http://"+curl[1]+"@"+curl[2], "", strings.NewReader(curl[3]+"&"+curl[4]))
+		if err != nil || resp.StatusCode != http.StatusOK {
+			t.Fatalf("%s: response = %v, error = %v; want status 200", curl[0], resp, err)
+		}
+		resp.Body.Close()
+		_, faults, _ := strings.Cut(output, "\nfaults ")
+		if status, body := request(t, http.MethodPut, strings.Fields(faults)[0], "[]"); status/100 != 2 {
+			t.Errorf("PUT to the printed URL for faults: response = %d %s; want success", status, body)
+		}
+		stop()
+		if output, _ = runDevInProcess(t, f); !strings.Contains(output, key) {
+			t.Errorf("the webhook key changed after a restart:\n%s", output)
+		}
+	})
 }
 
 func TestBothListenersServeTheManual(t *testing.T) {
-	t.Parallel()
-	s := startSystem(t, devAccounts(t))
-	for address, title := range map[string]string{
-		s.APIAddr.String() + "/api/":                       "Send over HTTP",
-		s.APIAddr.String() + "/api/manual/zh/words.md":     "术语",
-		s.HTTPAddr.String() + "/manual/configs/RUNBOOK.md": "Runbook",
-	} {
-		if status, body := request(t, http.MethodGet, "http://"+address, ""); status != http.StatusOK || !strings.Contains(body, "<h1>"+title+"</h1>") {
-			t.Errorf("%s: status = %d, want 200 and the title %q", address, status, title)
+	inFakeTime(t, func(t *testing.T) {
+		s := startSystem(t, devAccounts(t))
+		for address, title := range map[string]string{
+			s.APIAddr.String() + "/api/":                       "Send over HTTP",
+			s.APIAddr.String() + "/api/manual/zh/words.md":     "术语",
+			s.HTTPAddr.String() + "/manual/configs/RUNBOOK.md": "Runbook",
+		} {
+			if status, body := request(t, http.MethodGet, "http://"+address, ""); status != http.StatusOK || !strings.Contains(body, "<h1>"+title+"</h1>") {
+				t.Errorf("%s: status = %d, want 200 and the title %q", address, status, title)
+			}
 		}
-	}
+	})
 }
 
 func TestAdminListenerNamesAPIPort(t *testing.T) {
-	t.Parallel()
-	on, off := startSystem(t, devAccounts(t)), startSystem(t)
-	_, port, _ := net.SplitHostPort(on.APIAddr.String())
-	for s, advice := range map[*system]string{on: "listens on port " + port, off: "is off"} {
-		for path, method := range map[string]string{smsSend: http.MethodPost, smsMessages + "1": http.MethodGet} {
-			status, body := request(t, method, "http://"+s.HTTPAddr.String()+path, "")
-			if status != http.StatusNotFound || !strings.Contains(body, `"code":3`) || !strings.Contains(body, advice) {
-				t.Errorf("%s %s: response = %d %s; want 404 with code 3 and %q", method, path, status, body, advice)
+	inFakeTime(t, func(t *testing.T) {
+		on, off := startSystem(t, devAccounts(t)), startSystem(t)
+		_, port, _ := net.SplitHostPort(on.APIAddr.String())
+		for s, advice := range map[*system]string{on: "listens on port " + port, off: "is off"} {
+			for path, method := range map[string]string{smsSend: http.MethodPost, smsMessages + "1": http.MethodGet} {
+				status, body := request(t, method, "http://"+s.HTTPAddr.String()+path, "")
+				if status != http.StatusNotFound || !strings.Contains(body, `"code":3`) || !strings.Contains(body, advice) {
+					t.Errorf("%s %s: response = %d %s; want 404 with code 3 and %q", method, path, status, body, advice)
+				}
 			}
 		}
-	}
+	})
 }

@@ -19,74 +19,75 @@ import (
 // "smppbridged recover" refuses a damaged backup and reports where the damage is. The data
 // directory must stay empty.
 func TestDamagedBackupIsRefused(t *testing.T) {
-	t.Parallel()
-	from := startSystem(t, func(o *node.Options) { o.HTTP.Listen = freeAddr(t) })
-	from.ask(http.MethodPost, "/v1/pause", "")
-	c := from.bind("test", smpp.Transceiver)
-	for i := range 150 {
-		c.mustSubmit(fmt.Sprint(13900000000+i), "private waiting")
-	}
-	// Only one snapshot is read at a time.
-	first := slowClient{httptest.NewRecorder(), sync.OnceFunc(func() { rootOf(from).expect(429, "GET /v1/cluster/snapshot") })}
-	from.AdminHandler().ServeHTTP(first, httptest.NewRequest(http.MethodGet, "http://localhost/v1/cluster/snapshot", nil))
-	want(t, "type and staleness of a snapshot", first.Header().Get("Content-Type")+first.Header().Get("Smppbridge-Stale"), "application/octet-stream")
-	backup := from.backUp()
-	intact, err := os.ReadFile(backup)
-	if err != nil {
-		t.Fatal(err)
-	}
-	flipped := func(places ...int) []byte {
-		b := bytes.Clone(intact)
-		for _, at := range places {
-			b[at] ^= 1
+	inFakeTime(t, func(t *testing.T) {
+		from := startSystem(t, func(o *node.Options) { o.HTTP.Listen = freeAddr(t) })
+		from.ask(http.MethodPost, "/v1/pause", "")
+		c := from.bind("test", smpp.Transceiver)
+		for i := range 150 {
+			c.mustSubmit(fmt.Sprint(13900000000+i), "private waiting")
 		}
-		return b
-	}
-	page, digit := os.Getpagesize(), bytes.LastIndex(intact, []byte("13900000149"))+10
-	s := newSystem(t, from.sim, "127.0.0.1:1")
-	for _, tt := range []struct {
-		name    string
-		content []byte
-		says    string
-	}{
-		{"damaged phone number", flipped(digit), fmt.Sprintf("damaged within bytes %d to", digit&^0xffff)},
-		{"one damaged label", flipped(130), "damaged within bytes 0 to"},
-		{"two damaged labels", flipped(130, page+130), "damaged within bytes 128 to"},
-		{"first page zeroed", append(make([]byte, page), intact[page:]...), "damaged within bytes 0 to"},
-		{"checksum", flipped(len(intact) - 5), "hold its checksums"},
-		{"last byte missing", intact[:len(intact)-1], fmt.Sprintf("ends after %d bytes", len(intact)-1)},
-		{"all checksums missing", intact[:len(intact)/page*page], "cut short"},
-		{"empty", nil, "cut short"},
-		{"appended", append(bytes.Clone(intact), '\n'), "too long"},
-	} {
-		file := filepath.Join(t.TempDir(), tt.name)
-		write(t, file, string(tt.content))
-		s.opts.DataDir = t.TempDir()
-		s.wantRecoverError(exitData, tt.says, "--backup", file, "--yes")
-		if left, err := os.ReadDir(s.opts.DataDir); err != nil || len(left) > 0 {
-			t.Errorf("%s: files in the data directory = %v, error = %v; want no files", tt.name, left, err)
+		// Only one snapshot is read at a time.
+		first := slowClient{httptest.NewRecorder(), sync.OnceFunc(func() { rootOf(from).expect(429, "GET /v1/cluster/snapshot") })}
+		from.AdminHandler().ServeHTTP(first, httptest.NewRequest(http.MethodGet, "http://localhost/v1/cluster/snapshot", nil))
+		want(t, "type and staleness of a snapshot", first.Header().Get("Content-Type")+first.Header().Get("Smppbridge-Stale"), "application/octet-stream")
+		backup := from.backUp()
+		intact, err := os.ReadFile(backup)
+		if err != nil {
+			t.Fatal(err)
 		}
-	}
-	for at := 0; at < len(intact); at += 61 {
-		if store.CheckBackup(bytes.NewReader(flipped(at)), int64(len(intact))) == nil {
-			t.Errorf("CheckBackup did not detect a flipped bit in byte %d", at)
+		flipped := func(places ...int) []byte {
+			b := bytes.Clone(intact)
+			for _, at := range places {
+				b[at] ^= 1
+			}
+			return b
 		}
-	}
+		page, digit := os.Getpagesize(), bytes.LastIndex(intact, []byte("13900000149"))+10
+		s := newSystem(t, from.sim, "127.0.0.1:1")
+		for _, tt := range []struct {
+			name    string
+			content []byte
+			says    string
+		}{
+			{"damaged phone number", flipped(digit), fmt.Sprintf("damaged within bytes %d to", digit&^0xffff)},
+			{"one damaged label", flipped(130), "damaged within bytes 0 to"},
+			{"two damaged labels", flipped(130, page+130), "damaged within bytes 128 to"},
+			{"first page zeroed", append(make([]byte, page), intact[page:]...), "damaged within bytes 0 to"},
+			{"checksum", flipped(len(intact) - 5), "hold its checksums"},
+			{"last byte missing", intact[:len(intact)-1], fmt.Sprintf("ends after %d bytes", len(intact)-1)},
+			{"all checksums missing", intact[:len(intact)/page*page], "cut short"},
+			{"empty", nil, "cut short"},
+			{"appended", append(bytes.Clone(intact), '\n'), "too long"},
+		} {
+			file := filepath.Join(t.TempDir(), tt.name)
+			write(t, file, string(tt.content))
+			s.opts.DataDir = t.TempDir()
+			s.wantRecoverError(exitData, tt.says, "--backup", file, "--yes")
+			if left, err := os.ReadDir(s.opts.DataDir); err != nil || len(left) > 0 {
+				t.Errorf("%s: files in the data directory = %v, error = %v; want no files", tt.name, left, err)
+			}
+		}
+		for at := 0; at < len(intact); at += 61 {
+			if store.CheckBackup(bytes.NewReader(flipped(at)), int64(len(intact))) == nil {
+				t.Errorf("CheckBackup did not detect a flipped bit in byte %d", at)
+			}
+		}
 
-	s.wantRecoverError(exitUsage, "use --backup", "--yes")
-	want(t, "error", os.Mkdir(filepath.Join(s.opts.DataDir, node.RaftName), 0o700), nil) // a log without a state file
-	s.wantRecoverError(exitUsage, "has data", "--backup", backup, "--yes")
-	if out := s.mustRecover("--backup", backup, "--replace"); strings.Contains(out, "no checksum") {
-		t.Errorf("the recover command warns about an intact backup:\n%s", out)
-	}
-	// A backup in the old format has no checksums. The node's state file has none either, so
-	// the test uses that file as an old backup.
-	plain := filepath.Join(s.opts.DataDir, node.StateName)
-	want(t, "error", os.RemoveAll(filepath.Join(s.opts.DataDir, node.RaftName)), nil)
-	s.wantRecoverError(exitUsage, "has data", "--backup", plain, "--yes")
-	if out := s.mustRecover("--backup", plain, "--replace"); !strings.Contains(out, "no checksum") {
-		t.Errorf("the recover command does not warn that the backup has no checksums:\n%s", out)
-	}
+		s.wantRecoverError(exitUsage, "use --backup", "--yes")
+		want(t, "error", os.Mkdir(filepath.Join(s.opts.DataDir, node.RaftName), 0o700), nil) // a log without a state file
+		s.wantRecoverError(exitUsage, "has data", "--backup", backup, "--yes")
+		if out := s.mustRecover("--backup", backup, "--replace"); strings.Contains(out, "no checksum") {
+			t.Errorf("the recover command warns about an intact backup:\n%s", out)
+		}
+		// A backup in the old format has no checksums. The node's state file has none either, so
+		// the test uses that file as an old backup.
+		plain := filepath.Join(s.opts.DataDir, node.StateName)
+		want(t, "error", os.RemoveAll(filepath.Join(s.opts.DataDir, node.RaftName)), nil)
+		s.wantRecoverError(exitUsage, "has data", "--backup", plain, "--yes")
+		if out := s.mustRecover("--backup", plain, "--replace"); !strings.Contains(out, "no checksum") {
+			t.Errorf("the recover command does not warn that the backup has no checksums:\n%s", out)
+		}
+	})
 }
 
 // A slowClient calls a function before it takes each part of a response.

@@ -3,7 +3,6 @@ package main
 import (
 	"fmt"
 	"math/rand/v2"
-	"net"
 	"path/filepath"
 	"strings"
 	"sync"
@@ -37,8 +36,8 @@ func (b *bystander) check(t *testing.T) {
 	}
 }
 
-// blockedAfter is the longest time that a session may wait for the node. The value allows for a
-// busy machine, but is shorter than the node's timeouts (see newSystem).
+// blockedAfter is the longest time that a session may wait for the node. It is
+// shorter than the node's timeouts (see newSystem).
 const blockedAfter = 20 * time.Second
 
 // newBystander binds a healthy session. When the test ends, the provider must have sent one SMS
@@ -53,30 +52,31 @@ func newBystander(s *system) *bystander {
 // respond with the command_status from the SMPP specification. A second, healthy session must
 // keep working.
 func TestBadInputGetsItsStatus(t *testing.T) {
-	t.Parallel()
-	s := startSystem(t)
-	healthy := newBystander(s)
-	files, err := filepath.Glob("testdata/bad_input/*.txt")
-	if err != nil || len(files) < 20 {
-		t.Fatalf("dialogue files = %d, error = %v; want at least 20 files", len(files), err)
-	}
-	for _, file := range files {
-		t.Run(strings.TrimSuffix(filepath.Base(file), ".txt"), func(t *testing.T) {
-			d, err := smpptest.ReadDialogue(file)
-			if err != nil {
-				t.Fatal(err)
-			}
-			e := smpptest.Dial(t, s.SMPPAddr.String())
-			e.Timeout = blockedAfter
-			d.Run(t, e, nil)
-			e.Close()
-			healthy.check(t)
-		})
-	}
-	want(t, "total SMS sent", len(s.sim.Ledger()), healthy.sent)
-	if strings.Contains(s.logs.String(), "wrong-pw") {
-		t.Error("the log reveals the password of a failed bind")
-	}
+	inFakeTime(t, func(t *testing.T) {
+		s := startSystem(t)
+		healthy := newBystander(s)
+		files, err := filepath.Glob("testdata/bad_input/*.txt")
+		if err != nil || len(files) < 20 {
+			t.Fatalf("dialogue files = %d, error = %v; want at least 20 files", len(files), err)
+		}
+		for _, file := range files {
+			subtest(t, strings.TrimSuffix(filepath.Base(file), ".txt"), func(t *testing.T) {
+				d, err := smpptest.ReadDialogue(file)
+				if err != nil {
+					t.Fatal(err)
+				}
+				e := dialESME(t, s.SMPPAddr.String())
+				e.Timeout = blockedAfter
+				d.Run(t, e, nil)
+				e.Close()
+				healthy.check(t)
+			})
+		}
+		want(t, "total SMS sent", len(s.sim.Ledger()), healthy.sent)
+		if strings.Contains(s.logs.String(), "wrong-pw") {
+			t.Error("the log reveals the password of a failed bind")
+		}
+	})
 }
 
 // badSubmits lists submit_sm PDUs with one error each.
@@ -156,54 +156,56 @@ func tlv(tag smpp.Tag, value string) func(*smpp.SubmitSM) {
 // An invalid submit_sm gets an error status and no message_id, and never reaches the provider.
 // Both the sender's session and other sessions keep working.
 func TestBadSubmitEndsNoSession(t *testing.T) {
-	t.Parallel()
-	s := startSystem(t)
-	healthy := newBystander(s)
-	c := s.bind("test", smpp.Transmitter)
-	good := 0
-	for _, tt := range badSubmits {
-		t.Run(tt.name, func(t *testing.T) {
-			st, id := c.submit("13812345678", "private", tt.change)
-			want(t, "status", st, tt.want)
-			want(t, "message_id", id, "")
-			c.mustSubmit("13700000000", "private") // The session still works.
-			good++
-		})
-	}
-	healthy.check(t)
-	s.eventually("the valid messages are sent", func() bool { return s.smsCount("13700000000") == good })
-	want(t, "invalid messages sent", s.smsCount("13812345678"), 0)
-	want(t, "total SMS sent", len(s.sim.Ledger()), good+healthy.sent)
+	inFakeTime(t, func(t *testing.T) {
+		s := startSystem(t)
+		healthy := newBystander(s)
+		c := s.bind("test", smpp.Transmitter)
+		good := 0
+		for _, tt := range badSubmits {
+			subtest(t, tt.name, func(t *testing.T) {
+				st, id := c.submit("13812345678", "private", tt.change)
+				want(t, "status", st, tt.want)
+				want(t, "message_id", id, "")
+				c.mustSubmit("13700000000", "private") // The session still works.
+				good++
+			})
+		}
+		healthy.check(t)
+		s.eventually("the valid messages are sent", func() bool { return s.smsCount("13700000000") == good })
+		want(t, "invalid messages sent", s.smsCount("13812345678"), 0)
+		want(t, "total SMS sent", len(s.sim.Ledger()), good+healthy.sent)
+	})
 }
 
 // Several connections send random bytes or damaged PDUs. A healthy session may become slower,
 // but must keep working. Afterwards, only the healthy connection and its bind may remain.
 func TestNoiseBesideTraffic(t *testing.T) {
-	t.Parallel()
-	s := startSystem(t)
-	healthy := newBystander(s)
-	seed := rand.Uint64()
-	t.Logf("seed %d", seed)
-	var noise sync.WaitGroup
-	for n := range uint64(8) {
-		random := rand.New(rand.NewPCG(seed, n))
-		noise.Go(func() {
-			for range 40 {
-				if err := makeNoise(s.SMPPAddr.String(), random); err != nil {
-					t.Error(err)
-					return
+	inFakeTime(t, func(t *testing.T) {
+		s := startSystem(t)
+		healthy := newBystander(s)
+		seed := rand.Uint64()
+		t.Logf("seed %d", seed)
+		var noise sync.WaitGroup
+		for n := range uint64(8) {
+			random := rand.New(rand.NewPCG(seed, n))
+			noise.Go(func() {
+				for range 40 {
+					if err := makeNoise(s.SMPPAddr.String(), random); err != nil {
+						t.Error(err)
+						return
+					}
 				}
-			}
-		})
-	}
-	for range 30 {
+			})
+		}
+		for range 30 {
+			healthy.check(t)
+		}
+		noise.Wait()
 		healthy.check(t)
-	}
-	noise.Wait()
-	healthy.check(t)
-	s.eventually("the connections that sent random data are closed", func() bool {
-		n, err := testutil.GatherAndCount(s.Registry, "smppbridge_smpp_connections")
-		return err == nil && n == 1 && s.gauge("smppbridge_smpp_connections") == 1 && len(s.Store.AllBinds()) == 1
+		s.eventually("the connections that sent random data are closed", func() bool {
+			n, err := testutil.GatherAndCount(s.Registry, "smppbridge_smpp_connections")
+			return err == nil && n == 1 && s.gauge("smppbridge_smpp_connections") == 1 && len(s.Store.AllBinds()) == 1
+		})
 	})
 }
 
@@ -226,7 +228,7 @@ func (s *system) gauge(name string) float64 {
 // makeNoise opens one connection. It sends either random bytes or a series of PDUs with a few
 // damaged bytes.
 func makeNoise(addr string, random *rand.Rand) error {
-	conn, err := net.Dial("tcp", addr)
+	conn, err := dial("tcp", addr)
 	if err != nil {
 		return fmt.Errorf("connect to the node: %w", err)
 	}

@@ -45,46 +45,47 @@ func withTwoTemplates(t *testing.T) func(*node.Options) {
 // template was withdrawn. The test then makes the list unavailable and restarts the leader. All
 // nodes must still treat the template as withdrawn.
 func TestCatalogOfThreeNodes(t *testing.T) {
-	t.Parallel()
-	sim, addr := newSimulator(t)
-	unlisted := aliyunsim.Faults{{Kind: aliyunsim.FaultError500, Action: "QuerySmsTemplateList"}}
-	if err := sim.SetFaults(unlisted); err != nil {
-		t.Fatal(err)
-	}
-	w := &catalogCluster{testCluster: prepareThreeAt(t, sim, addr, withTwoTemplates(t))}
-	w.start()
-	w.bindTransmitters()
-	for i := range w.nodes {
-		w.otp[i].mustSubmit(w.phone(), codeText)
-		w.ship[i].mustSubmit(w.phone(), shipText)
-	}
-	w.awaitSent(2 * len(w.nodes))
-	account := aliyunsim.DevConfig().Accounts[0].Name
-	for _, code := range []string{"SMS_100000001", "SMS_100000002"} {
-		if err := sim.SetAudit(aliyunsim.Audit{Account: account, Template: code, Status: aliyunsim.StatusCancel}); err != nil {
+	inFakeTime(t, func(t *testing.T) {
+		sim, addr := newSimulator(t)
+		unlisted := aliyunsim.Faults{{Kind: aliyunsim.FaultError500, Action: "QuerySmsTemplateList"}}
+		if err := sim.SetFaults(unlisted); err != nil {
 			t.Fatal(err)
 		}
-	}
-	if err := sim.SetFaults(nil); err != nil {
-		t.Fatal(err)
-	}
-	// After its failed fetches, the current leader would wait before trying again. Change the
-	// leader, because a new leader fetches the template list at once.
-	w.handOver()
-	for _, s := range w.nodes {
-		s.eventually(s.opts.NodeID+" knows that the template was withdrawn", func() bool {
-			doc := decoded[adminapi.Catalogs](s, "/v1/catalog")
-			return len(doc.Accounts) == 1 && doc.Accounts[0].Lacking.Templates["SMS_100000001"] == bridge.AuditWithdrawn
-		})
-	}
-	w.checkWithdrawn(t)
+		w := &catalogCluster{testCluster: prepareThreeAt(t, sim, addr, withTwoTemplates(t))}
+		w.start()
+		w.bindTransmitters()
+		for i := range w.nodes {
+			w.otp[i].mustSubmit(w.phone(), codeText)
+			w.ship[i].mustSubmit(w.phone(), shipText)
+		}
+		w.awaitSent(2 * len(w.nodes))
+		account := aliyunsim.DevConfig().Accounts[0].Name
+		for _, code := range []string{"SMS_100000001", "SMS_100000002"} {
+			if err := sim.SetAudit(aliyunsim.Audit{Account: account, Template: code, Status: aliyunsim.StatusCancel}); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if err := sim.SetFaults(nil); err != nil {
+			t.Fatal(err)
+		}
+		// After its failed fetches, the current leader would wait before trying again. Change the
+		// leader, because a new leader fetches the template list at once.
+		w.handOver()
+		for _, s := range w.nodes {
+			s.eventually(s.opts.NodeID+" knows that the template was withdrawn", func() bool {
+				doc := decoded[adminapi.Catalogs](s, "/v1/catalog")
+				return len(doc.Accounts) == 1 && doc.Accounts[0].Lacking.Templates["SMS_100000001"] == bridge.AuditWithdrawn
+			})
+		}
+		w.checkWithdrawn(t)
 
-	if err := sim.SetFaults(unlisted); err != nil {
-		t.Fatal(err)
-	}
-	w.awaitLeader().restart()
-	w.bindTransmitters()
-	w.checkWithdrawn(t)
+		if err := sim.SetFaults(unlisted); err != nil {
+			t.Fatal(err)
+		}
+		w.awaitLeader().restart()
+		w.bindTransmitters()
+		w.checkWithdrawn(t)
+	})
 }
 
 // bindTransmitters binds a transmitter of each account to each node.

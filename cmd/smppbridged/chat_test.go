@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
-	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"slices"
@@ -31,7 +30,7 @@ type chatGroup struct {
 
 // connect starts the robot, and returns an option that makes a node post to it.
 func (g *chatGroup) connect(t *testing.T) func(*node.Options) {
-	robot := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	robot := serveHTTP(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		var post struct{ Text struct{ Content string } }
 		g.mu.Lock()
 		defer g.mu.Unlock()
@@ -42,7 +41,6 @@ func (g *chatGroup) connect(t *testing.T) func(*node.Options) {
 		g.texts = append(g.texts, post.Text.Content)
 		fmt.Fprint(w, `{"errcode":0,"errmsg":"ok"}`)
 	}))
-	t.Cleanup(robot.Close)
 	file := filepath.Join(t.TempDir(), "robot")
 	// The tests fail if a log has this key.
 	want(t, "error of WriteFile", os.WriteFile(file, []byte(robot.URL+"/cgi-bin/webhook/send?key="+callbackSecret), 0o600), nil)
@@ -62,40 +60,41 @@ func (g *chatGroup) posts(text string) (n int) {
 }
 
 func TestEmptyBalanceIsPostedOnceAndRecovers(t *testing.T) {
-	t.Parallel()
-	var group chatGroup
-	f := startThree(t, group.connect(t), withoutBatching)
-	leader, other := f.leader()
-	c, balance := other.bind("test", smpp.Transceiver), aliyunsim.Fault{Kind: aliyunsim.FaultBusiness, Code: "isv.AMOUNT_NOT_ENOUGH", Suffix: "0001"}
-	severity := func() string {
-		list := decoded[adminapi.Problems](other, "/v1/problems").Problems
-		if i := slices.IndexFunc(list, func(p adminapi.Problem) bool { return p.Kind == adminapi.KindRoute }); i >= 0 {
-			return list[i].Severity
+	inFakeTime(t, func(t *testing.T) {
+		var group chatGroup
+		f := startThree(t, group.connect(t), withoutBatching)
+		leader, other := f.leader()
+		c, balance := other.bind("test", smpp.Transceiver), aliyunsim.Fault{Kind: aliyunsim.FaultBusiness, Code: "isv.AMOUNT_NOT_ENOUGH", Suffix: "0001"}
+		severity := func() string {
+			list := decoded[adminapi.Problems](other, "/v1/problems").Problems
+			if i := slices.IndexFunc(list, func(p adminapi.Problem) bool { return p.Kind == adminapi.KindRoute }); i >= 0 {
+				return list[i].Severity
+			}
+			return ""
 		}
-		return ""
-	}
-	c.receipt(c.mustSubmit(phone, "hello"))
-	other.fault(balance)
-	c.mustSubmit("13900000001", "hello")
-	other.eventually("one refused message is a warning", func() bool { return severity() == adminapi.SeverityWarning })
-	want(t, "posts for one refused message", group.posts(""), 0)
+		c.receipt(c.mustSubmit(phone, "hello"))
+		other.fault(balance)
+		c.mustSubmit("13900000001", "hello")
+		other.eventually("one refused message is a warning", func() bool { return severity() == adminapi.SeverityWarning })
+		want(t, "posts for one refused message", group.posts(""), 0)
 
-	balance.Suffix = ""
-	other.fault(balance)
-	c.mustSubmit("13900000002", "hello")
-	other.eventually("the group hears of the problem", func() bool { return group.posts("下一步：请到服务商控制台充值") > 0 })
-	user := userAt(t, other.HTTPAddr.String())
-	user.browse(200, "/routes").shows(`"verdict bad"`, "Top up the account", `href="/manual/configs/RUNBOOK.md#route-stopped"`, `!<a href="/routes">Alibaba`)
+		balance.Suffix = ""
+		other.fault(balance)
+		c.mustSubmit("13900000002", "hello")
+		other.eventually("the group hears of the problem", func() bool { return group.posts("下一步：请到服务商控制台充值") > 0 })
+		user := userAt(t, other.HTTPAddr.String())
+		user.browse(200, "/routes").shows(`"verdict bad"`, "Top up the account", `href="/manual/configs/RUNBOOK.md#route-stopped"`, `!<a href="/routes">Alibaba`)
 
-	other.eventually("the post is recorded", func() bool { return other.Store.RecordCount("notified") > 0 })
-	other.eventually("the transfer", func() bool { return leader.Cluster.Transfer(t.Context(), other.opts.NodeID) == nil })
-	want(t, "error of SetFaults", other.sim.SetFaults(nil), nil)
-	c.receipt(c.mustSubmit(phone, "hello again"))
-	other.eventually("the group hears of the recovery", func() bool { return group.posts("恢复】") > 0 })
-	want(t, "posts", group.posts(""), 2)
-	want(t, "severity after the recovery", severity(), "")
-	leader.eventually("the former leader's page has no problem", func() bool {
-		return !strings.Contains(userAt(t, leader.HTTPAddr.String()).browse(200, "/routes").html, "Top up the account")
+		other.eventually("the post is recorded", func() bool { return other.Store.RecordCount("notified") > 0 })
+		other.eventually("the transfer", func() bool { return leader.Cluster.Transfer(t.Context(), other.opts.NodeID) == nil })
+		want(t, "error of SetFaults", other.sim.SetFaults(nil), nil)
+		c.receipt(c.mustSubmit(phone, "hello again"))
+		other.eventually("the group hears of the recovery", func() bool { return group.posts("恢复】") > 0 })
+		want(t, "posts", group.posts(""), 2)
+		want(t, "severity after the recovery", severity(), "")
+		leader.eventually("the former leader's page has no problem", func() bool {
+			return !strings.Contains(userAt(t, leader.HTTPAddr.String()).browse(200, "/routes").html, "Top up the account")
+		})
 	})
 }
 
@@ -107,80 +106,79 @@ func (g *chatGroup) reports(day journal.Day) []string {
 }
 
 func TestDailyPostCountsYesterday(t *testing.T) {
-	t.Parallel()
-	today := journal.DayOf(time.Now())
-	if time.Until(today.End()) < 5*time.Minute {
-		t.Skip("the messages could fall on two days")
-	}
-	var group chatGroup
-	s := startSystem(t, group.connect(t), func(o *node.Options) { o.Notify.DailyAt = "00:00" })
-	s.eventually("the first post", func() bool { return len(group.reports(today-1)) > 0 })
-	s.restart()
+	inFakeTime(t, func(t *testing.T) {
+		today := journal.DayOf(time.Now())
+		var group chatGroup
+		s := startSystem(t, group.connect(t), func(o *node.Options) { o.Notify.DailyAt = "00:00" })
+		s.eventually("the first post", func() bool { return len(group.reports(today-1)) > 0 })
+		s.restart()
 
-	c := s.bind("test", smpp.Transceiver)
-	s.fault(aliyunsim.Fault{Kind: aliyunsim.FaultBusiness, Code: "isv.MOBILE_NUMBER_ILLEGAL", Count: 1})
-	for _, text := range []string{"one", "two", "three"} {
-		c.receipt(c.mustSubmit(phone, text))
-	}
-	s.bind("otp", smpp.Transmitter).submit(phone, "no template")
-	rootOf(s).expect(200, `POST /v1/brakes {"kind":"account","name":"otp"}`)
-	awaitProblem(s, "Braked", "otp")
-	s.importAll()
+		c := s.bind("test", smpp.Transceiver)
+		s.fault(aliyunsim.Fault{Kind: aliyunsim.FaultBusiness, Code: "isv.MOBILE_NUMBER_ILLEGAL", Count: 1})
+		for _, text := range []string{"one", "two", "three"} {
+			c.receipt(c.mustSubmit(phone, text))
+		}
+		s.bind("otp", smpp.Transmitter).submit(phone, "no template")
+		rootOf(s).expect(200, `POST /v1/brakes {"kind":"account","name":"otp"}`)
+		awaitProblem(s, "Braked", "otp")
+		s.importAll()
 
-	tomorrow := node.NewDailyPost(s.Node)
-	tomorrow.Now = today.End
-	defer service.Background(tomorrow.Run).Wait()
-	s.eventually("the next post", func() bool { return len(group.reports(today)) > 0 })
-	wantTexts(t, group.reports(today)[0], "受理 3 条：送达 2，失败 1，其他 0", "拒绝 1 条", "费用 0.00", "没有单价", "【警告】账号 otp 已暂停", "!偏低")
-	want(t, "posts across the restart", len(group.reports(today-1)), 1)
+		tomorrow := node.NewDailyPost(s.Node)
+		tomorrow.Now = today.End
+		defer service.Background(tomorrow.Run).Wait()
+		s.eventually("the next post", func() bool { return len(group.reports(today)) > 0 })
+		wantTexts(t, group.reports(today)[0], "受理 3 条：送达 2，失败 1，其他 0", "拒绝 1 条", "费用 0.00", "没有单价", "【警告】账号 otp 已暂停", "!偏低")
+		want(t, "posts across the restart", len(group.reports(today-1)), 1)
+	})
 }
 
 func TestDailyPostNamesSilentAccounts(t *testing.T) {
-	t.Parallel()
-	today := journal.DayOf(time.Now())
-	daysAgo := map[string][]journal.Day{
-		"died": {14, 7, 1}, phone: {14, 7}, "alive": {14, 7, 0}, "new": {7}, "rare": {14}, "weekdays": {15, 8, 1}, "removed": {14, 7},
-	}
-	for i := range 200 {
-		daysAgo[fmt.Sprint("more-accounts", i)] = []journal.Day{14, 7}
-	}
-	history, err := journal.Open(journal.Config{Dir: t.TempDir()})
-	want(t, "error of Open", err, nil)
-	defer history.Close()
-	policy, batch := &configs.Policy{}, store.StepBatch{Lineage: store.Lineage{1}, Previous: store.Lineage{1}, First: 1}
-	for account, days := range daysAgo {
-		if account != "removed" {
-			policy.Accounts = append(policy.Accounts, configs.Account{SystemID: account})
+	inFakeTime(t, func(t *testing.T) {
+		today := journal.DayOf(time.Now())
+		daysAgo := map[string][]journal.Day{
+			"died": {14, 7, 1}, phone: {14, 7}, "alive": {14, 7, 0}, "new": {7}, "rare": {14}, "weekdays": {15, 8, 1}, "removed": {14, 7},
 		}
-		for _, ago := range days {
-			batch.Last++
-			at := (today - ago).Start().UnixMilli()
-			batch.Add(&store.Step{
-				Kind: store.StepAccepted, State: store.StateAccepted, Index: batch.Last, Number: store.Number(batch.Last),
-				At: at, AcceptedAt: at, Account: account, Phone: phone,
-			})
+		for i := range 200 {
+			daysAgo[fmt.Sprint("more-accounts", i)] = []journal.Day{14, 7}
 		}
-	}
-	want(t, "error of Append", history.Append(&batch), nil)
-	want(t, "error of Sync", history.Sync(t.Context()), nil)
+		history, err := journal.Open(journal.Config{Dir: t.TempDir()})
+		want(t, "error of Open", err, nil)
+		defer history.Close()
+		policy, batch := &configs.Policy{}, store.StepBatch{Lineage: store.Lineage{1}, Previous: store.Lineage{1}, First: 1}
+		for account, days := range daysAgo {
+			if account != "removed" {
+				policy.Accounts = append(policy.Accounts, configs.Account{SystemID: account})
+			}
+			for _, ago := range days {
+				batch.Last++
+				at := (today - ago).Start().UnixMilli()
+				batch.Add(&store.Step{
+					Kind: store.StepAccepted, State: store.StateAccepted, Index: batch.Last, Number: store.Number(batch.Last),
+					At: at, AcceptedAt: at, Account: account, Phone: phone,
+				})
+			}
+		}
+		want(t, "error of Append", history.Append(&batch), nil)
+		want(t, "error of Sync", history.Sync(t.Context()), nil)
 
-	var group chatGroup
-	s := startSystem(t, group.connect(t), func(o *node.Options) { o.Notify.DailyAt = "00:00" })
-	s.eventually("the first post", func() bool { return len(group.reports(today-1)) > 0 })
-	wantTexts(t, group.reports(today - 1)[0], "!账号")
-	rootOf(s).expect(200, `POST /v1/brakes {"kind":"account","name":"otp"}`)
-	awaitProblem(s, "Braked", "otp")
+		var group chatGroup
+		s := startSystem(t, group.connect(t), func(o *node.Options) { o.Notify.DailyAt = "00:00" })
+		s.eventually("the first post", func() bool { return len(group.reports(today-1)) > 0 })
+		wantTexts(t, group.reports(today - 1)[0], "!账号")
+		rootOf(s).expect(200, `POST /v1/brakes {"kind":"account","name":"otp"}`)
+		awaitProblem(s, "Braked", "otp")
 
-	tomorrow := node.NewDailyPost(s.Node)
-	tomorrow.Now, tomorrow.Messages.Journal = today.End, history
-	tomorrow.Policy = func() *configs.Policy { return policy }
-	defer service.Background(tomorrow.Run).Wait()
-	s.eventually("the next post", func() bool { return len(group.reports(today)) > 0 })
-	post := group.reports(today)[0]
-	wantTexts(t, post, "客户端："+phone[:3]+"****"+phone[7:]+", died, more-accounts0, ", "账号 otp 已暂停")
-	named := strings.Count(post, "more-accounts")
-	wantTexts(t, post, fmt.Sprintf("另有 %d 个", 200-named))
-	if len(post) > 2048 || named < 50 {
-		t.Errorf("a post of %d bytes names %d accounts; want it to use the room, up to 2048 bytes", len(post), named)
-	}
+		tomorrow := node.NewDailyPost(s.Node)
+		tomorrow.Now, tomorrow.Messages.Journal = today.End, history
+		tomorrow.Policy = func() *configs.Policy { return policy }
+		defer service.Background(tomorrow.Run).Wait()
+		s.eventually("the next post", func() bool { return len(group.reports(today)) > 0 })
+		post := group.reports(today)[0]
+		wantTexts(t, post, "客户端："+phone[:3]+"****"+phone[7:]+", died, more-accounts0, ", "账号 otp 已暂停")
+		named := strings.Count(post, "more-accounts")
+		wantTexts(t, post, fmt.Sprintf("另有 %d 个", 200-named))
+		if len(post) > 2048 || named < 50 {
+			t.Errorf("a post of %d bytes names %d accounts; want it to use the room, up to 2048 bytes", len(post), named)
+		}
+	})
 }

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"fmt"
 	"net/http"
-	"net/http/httptest"
 	"net/http/httputil"
 	"net/url"
 	"testing"
@@ -20,23 +19,20 @@ import (
 // A restarted node checks its clock against the Date header of the provider's API. If the API
 // is reachable but sends no such header, the node must still send messages.
 func TestClockAfterAStopWithoutDate(t *testing.T) {
-	t.Parallel()
 	for name, head := range map[string]func(http.ResponseWriter){
 		"no Date": func(w http.ResponseWriter) { w.Header()["Date"] = nil },
 		"dropped": func(http.ResponseWriter) { panic(http.ErrAbortHandler) },
 	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
+		runInFakeTime(t, name, func(t *testing.T) {
 			sim, addr := newSimulator(t)
 			api := httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: addr})
-			proxy := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			proxy := serveHTTP(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 				if r.Method == http.MethodHead {
 					head(w)
 					return
 				}
 				api.ServeHTTP(w, r)
 			}))
-			t.Cleanup(proxy.Close)
 			clock := new(settableClock)
 			clock.set(-time.Hour)
 			s := newSystem(t, sim, proxy.Listener.Addr().String(), clock.option)
@@ -58,32 +54,31 @@ func TestClockAfterAStopWithoutDate(t *testing.T) {
 // A signed API request contains a timestamp, which the API checks. Here the machine's clock is
 // two days behind the API's clock. The node must detect this and sign with the corrected time.
 func TestClockOfTheMachineDoesNotSign(t *testing.T) {
-	t.Parallel()
-	cfg, right := aliyunsim.DevConfig(), new(settableClock)
-	right.set(48 * time.Hour)
-	cfg.Now = right.now
-	sim, err := aliyunsim.New(cfg)
-	if err != nil {
-		t.Fatal(err)
-	}
-	s := newSystem(t, sim, serveSimulator(t, sim), new(settableClock).option)
-	s.start()
-	s.endWithTest()
-	awaitClockWarning(s, "behind the SMS API")
-	if _, err := s.Sender.Find(t.Context(), "sim", "none", phone, right.now()); err != nil {
-		t.Fatal(err)
-	}
-	s.bind("test", smpp.Transmitter).mustSubmit(phone, "hello")
-	s.eventually("the SMS is sent", func() bool { return s.smsCount(phone) == 1 })
+	inFakeTime(t, func(t *testing.T) {
+		cfg, right := aliyunsim.DevConfig(), new(settableClock)
+		right.set(48 * time.Hour)
+		cfg.Now = right.now
+		sim, err := aliyunsim.New(onTestNetwork(cfg))
+		if err != nil {
+			t.Fatal(err)
+		}
+		s := newSystem(t, sim, serveSimulator(t, sim), new(settableClock).option)
+		s.start()
+		s.endWithTest()
+		awaitClockWarning(s, "behind the SMS API")
+		if _, err := s.Sender.Find(t.Context(), "sim", "none", phone, right.now()); err != nil {
+			t.Fatal(err)
+		}
+		s.bind("test", smpp.Transmitter).mustSubmit(phone, "hello")
+		s.eventually("the SMS is sent", func() bool { return s.smsCount(phone) == 1 })
+	})
 }
 
 // The policy can limit the sending of a message class to certain hours of the day. Here the
 // node's clock wrongly jumps into these hours. The messages must keep waiting.
 func TestClockLeapsIntoTheHours(t *testing.T) {
-	t.Parallel()
 	for _, leap := range []time.Duration{8 * time.Hour, -16 * time.Hour, tenYears + 8*time.Hour} {
-		t.Run(leap.String(), func(t *testing.T) {
-			t.Parallel()
+		runInFakeTime(t, leap.String(), func(t *testing.T) {
 			api, clock := newDatedAPI(t), new(settableClock)
 			opens := time.Now().In(configs.ChinaTime).Add(7 * time.Hour)
 			hours := fmt.Sprintf(`notice: {hours: "%s-%s", validity: 3h`, opens.Format("15:04"), opens.Add(3*time.Hour).Format("15:04"))

@@ -3,7 +3,6 @@ package main
 import (
 	"fmt"
 	"net/http"
-	"net/http/httptest"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -39,7 +38,7 @@ type datedAPI struct {
 func newDatedAPI(t *testing.T) *datedAPI {
 	a := &datedAPI{hold: make(chan func(), 1)}
 	a.sim, _ = newSimulator(t)
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	server := serveHTTP(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.Header.Get("X-Acs-Action") == "SendSms" {
 			select {
 			case f := <-a.hold:
@@ -50,7 +49,6 @@ func newDatedAPI(t *testing.T) *datedAPI {
 		w.Header().Set("Date", a.now().UTC().Format(http.TimeFormat))
 		a.sim.Handler().ServeHTTP(w, r)
 	}))
-	t.Cleanup(server.Close)
 	a.addr = server.Listener.Addr().String()
 	return a
 }
@@ -121,10 +119,8 @@ func checkClockJump(s *system, api *datedAPI, clock *settableClock, leap time.Du
 }
 
 func TestClockLeapOnOneNode(t *testing.T) {
-	t.Parallel()
 	for _, leap := range []time.Duration{5 * time.Second, -5 * time.Second, 12 * time.Minute, 8 * time.Hour, -8 * time.Hour, tenYears, -tenYears} {
-		t.Run(leap.String(), func(t *testing.T) {
-			t.Parallel()
+		runInFakeTime(t, leap.String(), func(t *testing.T) {
 			api, clock := newDatedAPI(t), new(settableClock)
 			s := api.startNode(t, clock.option)
 			checkClockJump(s, api, clock, leap)
@@ -137,10 +133,8 @@ func TestClockLeapOnOneNode(t *testing.T) {
 // The clocks of one, two or all three nodes jump. Unless all three clocks are wrong, a node
 // with a correct clock must become the leader.
 func TestClockLeapOnThreeNodes(t *testing.T) {
-	t.Parallel()
 	for wrong, leap := range map[int]time.Duration{1: -tenYears, 2: 8 * time.Hour, 3: tenYears} {
-		t.Run(fmt.Sprint(wrong, " by ", leap), func(t *testing.T) {
-			t.Parallel()
+		runInFakeTime(t, fmt.Sprint(wrong, " by ", leap), func(t *testing.T) {
 			api, clock := newDatedAPI(t), new(settableClock)
 			f := prepareThreeAt(t, api.sim, api.addr)
 			for _, s := range f.nodes[:wrong] {
@@ -157,10 +151,8 @@ func TestClockLeapOnThreeNodes(t *testing.T) {
 // HoldVersion keeps the store in the format of the first release. The test then restarts the
 // node with a correct clock and without HoldVersion. The node must correct the stored time.
 func TestClockOfTheStateRecovers(t *testing.T) {
-	t.Parallel()
 	for _, lead := range []time.Duration{8 * time.Hour, tenYears} {
-		t.Run(lead.String(), func(t *testing.T) {
-			t.Parallel()
+		runInFakeTime(t, lead.String(), func(t *testing.T) {
 			api := newDatedAPI(t)
 			api.set(lead)
 			s := api.startNode(t, api.option, func(o *node.Options) { o.Cluster.HoldVersion = true })
@@ -202,58 +194,61 @@ func TestClockOfTheStateRecovers(t *testing.T) {
 // The node and the API have the same wrong time, so the node trusts that time and stores it.
 // When both clocks are put back, the node must correct the stored time without a restart.
 func TestClockIsPutBackWhileRunning(t *testing.T) {
-	t.Parallel()
-	api := newDatedAPI(t)
-	api.set(8 * time.Hour)
-	s := api.startNode(t, api.option)
-	c := s.bind("test", smpp.Transceiver)
-	c.receipt(c.mustSubmit("13900139001", "hello"))
-	api.set(0)
-	awaitRightTime(s)
-	scheduled := c.mustSubmit("13900139002", "hello", scheduledIn(6*time.Hour))
-	wantDeliveredOnce(s, c, map[string]string{"13900139003": c.mustSubmit("13900139003", "hello")})
-	if got := s.state(scheduled); got != store.StateAccepted {
-		t.Errorf("state of the scheduled message = %v, want accepted", got)
-	}
+	inFakeTime(t, func(t *testing.T) {
+		api := newDatedAPI(t)
+		api.set(8 * time.Hour)
+		s := api.startNode(t, api.option)
+		c := s.bind("test", smpp.Transceiver)
+		c.receipt(c.mustSubmit("13900139001", "hello"))
+		api.set(0)
+		awaitRightTime(s)
+		scheduled := c.mustSubmit("13900139002", "hello", scheduledIn(6*time.Hour))
+		wantDeliveredOnce(s, c, map[string]string{"13900139003": c.mustSubmit("13900139003", "hello")})
+		if got := s.state(scheduled); got != store.StateAccepted {
+			t.Errorf("state of the scheduled message = %v, want accepted", got)
+		}
+	})
 }
 
 // When a suspended machine wakes up, its clock jumps to the correct time. The node must accept
 // this jump. It must not send a message that expired while the machine was suspended.
 func TestClockOfASuspendedMachine(t *testing.T) {
-	t.Parallel()
-	api := newDatedAPI(t)
-	s := api.startNode(t, api.option)
-	c := s.bind("test", smpp.Transceiver)
-	old := c.mustSubmit("13900139001", "hello", scheduledIn(time.Hour))
-	due := c.mustSubmit("13900139002", "hello", scheduledIn(3*time.Hour))
-	api.set(3 * time.Hour)
-	wantDeliveredOnce(s, c, map[string]string{"13900139002": due}) // The node has now accepted the jump.
-	wantDeliveredOnce(s, c, map[string]string{"13900139003": c.mustSubmit("13900139003", "hello")})
-	if r := c.receipt(old); !strings.Contains(string(r.pdu.ShortMessage), "stat:EXPIRED") {
-		t.Errorf("receipt %s, want EXPIRED", r.pdu.ShortMessage)
-	}
+	inFakeTime(t, func(t *testing.T) {
+		api := newDatedAPI(t)
+		s := api.startNode(t, api.option)
+		c := s.bind("test", smpp.Transceiver)
+		old := c.mustSubmit("13900139001", "hello", scheduledIn(time.Hour))
+		due := c.mustSubmit("13900139002", "hello", scheduledIn(3*time.Hour))
+		api.set(3 * time.Hour)
+		wantDeliveredOnce(s, c, map[string]string{"13900139002": due}) // The node has now accepted the jump.
+		wantDeliveredOnce(s, c, map[string]string{"13900139003": c.mustSubmit("13900139003", "hello")})
+		if r := c.receipt(old); !strings.Contains(string(r.pdu.ShortMessage), "stat:EXPIRED") {
+			t.Errorf("receipt %s, want EXPIRED", r.pdu.ShortMessage)
+		}
+	})
 }
 
 func TestClockWrongAtAStart(t *testing.T) {
-	t.Parallel()
-	api, clock := newDatedAPI(t), new(settableClock)
-	clock.set(12 * time.Minute)
-	s := api.startNode(t, clock.option)
-	c := s.bind("test", smpp.Transceiver)
-	scheduled := c.mustSubmit("13900139001", "hello", scheduledIn(6*time.Hour))
-	c.receipt(c.mustSubmit("13900139002", "hello"))
-	awaitClockWarning(s, "ahead of the SMS API")
-	userAt(t, s.HTTPAddr.String()).with(adminapi.LanguageHeader, "zh").browse(http.StatusOK, "/readyz").shows("本节点的时钟比短信服务商快 ")
-	for to, offset := range map[string]time.Duration{"13900139003": 8 * time.Hour, "13900139004": -tenYears} {
-		awaitRightTime(s)
-		s.hangUp()
-		s.stop()
-		clock.set(offset)
-		s.start()
-		c = s.bind("test", smpp.Transceiver)
-		wantDeliveredOnce(s, c, map[string]string{to: c.mustSubmit(to, "hello")})
-		if got := s.state(scheduled); got != store.StateAccepted {
-			t.Errorf("offset %v: state of the scheduled message = %v, want accepted", offset, got)
+	inFakeTime(t, func(t *testing.T) {
+		api, clock := newDatedAPI(t), new(settableClock)
+		clock.set(12 * time.Minute)
+		s := api.startNode(t, clock.option)
+		c := s.bind("test", smpp.Transceiver)
+		scheduled := c.mustSubmit("13900139001", "hello", scheduledIn(6*time.Hour))
+		c.receipt(c.mustSubmit("13900139002", "hello"))
+		awaitClockWarning(s, "ahead of the SMS API")
+		userAt(t, s.HTTPAddr.String()).with(adminapi.LanguageHeader, "zh").browse(http.StatusOK, "/readyz").shows("本节点的时钟比短信服务商快 ")
+		for to, offset := range map[string]time.Duration{"13900139003": 8 * time.Hour, "13900139004": -tenYears} {
+			awaitRightTime(s)
+			s.hangUp()
+			s.stop()
+			clock.set(offset)
+			s.start()
+			c = s.bind("test", smpp.Transceiver)
+			wantDeliveredOnce(s, c, map[string]string{to: c.mustSubmit(to, "hello")})
+			if got := s.state(scheduled); got != store.StateAccepted {
+				t.Errorf("offset %v: state of the scheduled message = %v, want accepted", offset, got)
+			}
 		}
-	}
+	})
 }

@@ -12,28 +12,30 @@ import (
 // Nodes talk to each other on the cluster port. This port must present the configured
 // certificate and require a client certificate.
 func TestClusterPortSpeaksTLS(t *testing.T) {
-	t.Parallel()
-	dir, ca := t.TempDir(), newClusterCA(t)
-	s := startSystem(t, func(o *node.Options) { o.Cluster.TLS = clusterFiles(t, dir, ca, time.Hour) })
-	c, err := tls.Dial("tcp", s.Cluster.Addr(), &tls.Config{InsecureSkipVerify: true})
-	if err != nil {
-		t.Fatalf("handshake: %v", err)
-	}
-	defer c.Close()
-	if got := c.ConnectionState().PeerCertificates[0].Subject.CommonName; got != "n1" {
-		t.Errorf("common name of the certificate = %q, want n1", got)
-	}
-	if err := c.SetDeadline(time.Now().Add(20 * time.Second)); err != nil {
-		t.Fatal(err)
-	}
-	if n, err := c.Read(make([]byte, 1)); err == nil || !strings.Contains(err.Error(), "certificate") {
-		t.Errorf("Read without a client certificate = %d, %v; want a certificate error", n, err)
-	}
+	inFakeTime(t, func(t *testing.T) {
+		dir, ca := t.TempDir(), newClusterCA(t)
+		s := startSystem(t, func(o *node.Options) { o.Cluster.TLS = clusterFiles(t, dir, ca, time.Hour) })
+		c, err := dialTLS(s.Cluster.Addr(), &tls.Config{InsecureSkipVerify: true})
+		if err != nil {
+			t.Fatalf("handshake: %v", err)
+		}
+		defer c.Close()
+		if got := c.ConnectionState().PeerCertificates[0].Subject.CommonName; got != "n1" {
+			t.Errorf("common name of the certificate = %q, want n1", got)
+		}
+		if err := c.SetDeadline(time.Now().Add(20 * time.Second)); err != nil {
+			t.Fatal(err)
+		}
+		if n, err := c.Read(make([]byte, 1)); err == nil || !strings.Contains(err.Error(), "certificate") {
+			t.Errorf("Read without a client certificate = %d, %v; want a certificate error", n, err)
+		}
+	})
 }
 
 // A new cluster takes its cluster_id from the configuration.
 func TestClusterIDIsTheConfigurations(t *testing.T) {
-	t.Parallel()
-	s := startSystem(t, func(o *node.Options) { o.Cluster.ClusterID = "lhr7" })
-	want(t, "cluster_id", s.Store.ClusterID(), "lhr7")
+	inFakeTime(t, func(t *testing.T) {
+		s := startSystem(t, func(o *node.Options) { o.Cluster.ClusterID = "lhr7" })
+		want(t, "cluster_id", s.Store.ClusterID(), "lhr7")
+	})
 }

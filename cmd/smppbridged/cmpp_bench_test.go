@@ -40,7 +40,7 @@ func BenchmarkAccept(b *testing.B) {
 func startPausedNode(b *testing.B) *node.Node {
 	const anyPort = "127.0.0.1:0"
 	log := slog.New(slog.DiscardHandler)
-	sim, err := startSimulator(b.Context(), anyPort, false, log)
+	sim, err := startSimulator(b.Context(), anyPort, devFlags{}, log)
 	benchMust(b, err)
 	b.Cleanup(sim.stop)
 	opts, err := devOptions(devFlags{smpp: anyPort, cmpp: anyPort, http: anyPort, callback: anyPort, cluster: anyPort, data: b.TempDir(), paused: true}, sim.addr)

@@ -12,6 +12,8 @@ import (
 // SMProxy never answers an ACTIVE_TEST. At the bind limit, it must lose its place only if its
 // connection is dead.
 func TestCMPPLoginReplacesOnlyADeadConnection(t *testing.T) {
+	needsRealTime(t)
+	t.Parallel()
 	s := startCMPP(t, []string{"one"})
 	rootOf(s).expect(200, `POST /v1/accounts/one/settings {"settings":{"binds":"1"}}`)
 	first := s.login(cmpp.V2, "one")

@@ -52,20 +52,21 @@ func startConforming(t *testing.T) *system {
 // TestConformance runs every dialogue in smpp/testdata/node. TestConformanceTable checks that
 // smpp/README.md lists them all.
 func TestConformance(t *testing.T) {
-	t.Parallel()
-	s := startConforming(t)
-	files, err := filepath.Glob(filepath.Join(nodeDialogues, "*.txt"))
-	if err != nil || len(files) == 0 {
-		t.Fatalf("dialogues = %d, error = %v; want at least one dialogue", len(files), err)
-	}
-	for _, file := range files {
-		passed := t.Run(strings.TrimSuffix(filepath.Base(file), ".txt"), func(t *testing.T) { s.playConformance(t, file) })
-		if !passed {
-			// A failed dialogue can leave receipts behind, which would break the next dialogue.
-			// So continue with a new node.
-			s = startConforming(t)
+	inFakeTime(t, func(t *testing.T) {
+		s := startConforming(t)
+		files, err := filepath.Glob(filepath.Join(nodeDialogues, "*.txt"))
+		if err != nil || len(files) == 0 {
+			t.Fatalf("dialogues = %d, error = %v; want at least one dialogue", len(files), err)
 		}
-	}
+		for _, file := range files {
+			passed := subtest(t, strings.TrimSuffix(filepath.Base(file), ".txt"), func(t *testing.T) { s.playConformance(t, file) })
+			if !passed {
+				// A failed dialogue can leave receipts behind, which would break the next dialogue.
+				// So continue with a new node.
+				s = startConforming(t)
+			}
+		}
+	})
 }
 
 // playConformance runs one dialogue and checks that no receipt stays in the outbox.
@@ -75,7 +76,7 @@ func (s *system) playConformance(t *testing.T, file string) {
 		t.Fatal(err)
 	}
 	d.Vars = times(time.Now())
-	e := smpptest.Dial(t, s.SMPPAddr.String())
+	e := dialESME(t, s.SMPPAddr.String())
 	e.Timeout = waitTimeout
 	defer s.fault()
 	d.Run(t, e, s.conformanceActions(t))
@@ -196,7 +197,7 @@ func (s *system) lastSent(args []string, tell func(aliyunsim.Entry) (string, err
 // submitOnNewBind submits a message on a new connection. It closes the connection after the
 // simulator has sent the SMS.
 func (s *system) submitOnNewBind(t *testing.T, account, phone string) error {
-	e := smpptest.Dial(t, s.SMPPAddr.String())
+	e := dialESME(t, s.SMPPAddr.String())
 	defer e.Close()
 	e.MustBind(smpp.Transmitter, account, "secret")
 	e.Send(&smpp.SubmitSM{DestinationAddr: phone, ShortMessage: "beside", RegisteredDelivery: smpp.RegisteredDeliveryAlways})
@@ -208,7 +209,7 @@ func (s *system) submitOnNewBind(t *testing.T, account, phone string) error {
 
 // receiveOnNewBind reads and acknowledges one receipt on a new connection.
 func (s *system) receiveOnNewBind(t *testing.T, account, id string) error {
-	e := smpptest.Dial(t, s.SMPPAddr.String())
+	e := dialESME(t, s.SMPPAddr.String())
 	defer e.Close()
 	e.MustBind(smpp.Receiver, account, "secret")
 	h, p := e.Expect(smpp.DeliverSMID)
@@ -222,7 +223,7 @@ func (s *system) receiveOnNewBind(t *testing.T, account, id string) error {
 // askAs binds with the given account and sends the requests. Each response must have the given
 // status.
 func (s *system) askAs(t *testing.T, account, status string, requests ...smpp.PDU) error {
-	e := smpptest.Dial(t, s.SMPPAddr.String())
+	e := dialESME(t, s.SMPPAddr.String())
 	defer e.Close()
 	e.MustBind(smpp.Transmitter, account, "secret")
 	for _, p := range requests {

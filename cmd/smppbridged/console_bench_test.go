@@ -130,7 +130,7 @@ func benchMust(b *testing.B, err error) {
 func startConsoleBenchNode(b *testing.B, accounts int, dayFiles []string) *node.Node {
 	const anyPort = "127.0.0.1:0"
 	log := slog.New(slog.DiscardHandler)
-	sim, err := startSimulator(b.Context(), anyPort, false, log)
+	sim, err := startSimulator(b.Context(), anyPort, devFlags{}, log)
 	benchMust(b, err)
 	b.Cleanup(sim.stop)
 	opts, err := devOptions(devFlags{smpp: anyPort, http: anyPort, callback: anyPort, cluster: anyPort, data: b.TempDir()}, sim.addr)

@@ -11,33 +11,34 @@ import (
 )
 
 func TestConsoleTellsTheStoryOfAPhone(t *testing.T) {
-	t.Parallel()
-	s := startSystem(t, func(o *node.Options) {
-		o.Journal.Texts = true
-		o.Policy = bytes.Replace(o.Policy, []byte("system_id: test,"), []byte("system_id: test, opt_out: {classes: [notice]},"), 1)
+	inFakeTime(t, func(t *testing.T) {
+		s := startSystem(t, func(o *node.Options) {
+			o.Journal.Texts = true
+			o.Policy = bytes.Replace(o.Policy, []byte("system_id: test,"), []byte("system_id: test, opt_out: {classes: [notice]},"), 1)
+		})
+		c, otp := s.bind("test", smpp.Transceiver), s.bind("otp", smpp.Transceiver)
+		code, notice := otp.mustSubmit(phone, "您的验证码是"+privateCode+"，5分钟内有效，请勿泄露。"), c.mustSubmit(phone, "order <b>20260105")
+		otp.receipt(code)
+		c.receipt(notice)
+		const reply = `{"phone_number":%q,"content":%q,"dest_code":"1234","sequence_id":%d}`
+		for i, text := range []string{"my private words", "TD", "TD"} { // The provider repeats the last one.
+			s.pushIncoming(fmt.Sprintf(reply, phone, text, 1+min(i, 1)))
+		}
+		s.eventually("the opt-out is noted", func() bool {
+			found, _ := s.Refused.Find(t.Context(), refused.Query{Reason: refused.ReasonReply})
+			return len(found.Refused) >= 2
+		})
+		s.importAll()
+		viewer, operator := s.addStaff()
+		page := "/messages?same_phone=" + code
+		viewer.browse(200, page).shows("2 messages", "Replies from the phone", "Other text", "!private words", "!Show the text", `!id="refused"`)
+		want(t, "opt-out replies", bytes.Count([]byte(viewer.browse(200, page).html), []byte("<td>Opt-out</td><td>test")), 1)
+		c.submit(phone, "hello")
+		operator.browse(200, page).shows("Show the text", `id="refused"`, "!20260105")
+		operator.browse(200, "/messages/"+notice).shows("Show the text", "/messages/"+code, "!20260105")
+		operator.browse(200, "/messages/"+notice, "", "").shows("order &lt;b&gt;20260105")
+		operator.browse(200, "/messages/"+code, "", "").shows("您的验证码是******，", "!"+privateCode)
+		operator.browse(200, page).submit(200, "End the opt-out").shows("test can send to this number again", page)
+		c.mustSubmit(phone, "hello")
 	})
-	c, otp := s.bind("test", smpp.Transceiver), s.bind("otp", smpp.Transceiver)
-	code, notice := otp.mustSubmit(phone, "您的验证码是"+privateCode+"，5分钟内有效，请勿泄露。"), c.mustSubmit(phone, "order <b>20260105")
-	otp.receipt(code)
-	c.receipt(notice)
-	const reply = `{"phone_number":%q,"content":%q,"dest_code":"1234","sequence_id":%d}`
-	for i, text := range []string{"my private words", "TD", "TD"} { // The provider repeats the last one.
-		s.pushIncoming(fmt.Sprintf(reply, phone, text, 1+min(i, 1)))
-	}
-	s.eventually("the opt-out is noted", func() bool {
-		found, _ := s.Refused.Find(t.Context(), refused.Query{Reason: refused.ReasonReply})
-		return len(found.Refused) >= 2
-	})
-	s.importAll()
-	viewer, operator := s.addStaff()
-	page := "/messages?same_phone=" + code
-	viewer.browse(200, page).shows("2 messages", "Replies from the phone", "Other text", "!private words", "!Show the text", `!id="refused"`)
-	want(t, "opt-out replies", bytes.Count([]byte(viewer.browse(200, page).html), []byte("<td>Opt-out</td><td>test")), 1)
-	c.submit(phone, "hello")
-	operator.browse(200, page).shows("Show the text", `id="refused"`, "!20260105")
-	operator.browse(200, "/messages/"+notice).shows("Show the text", "/messages/"+code, "!20260105")
-	operator.browse(200, "/messages/"+notice, "", "").shows("order &lt;b&gt;20260105")
-	operator.browse(200, "/messages/"+code, "", "").shows("您的验证码是******，", "!"+privateCode)
-	operator.browse(200, page).submit(200, "End the opt-out").shows("test can send to this number again", page)
-	c.mustSubmit(phone, "hello")
 }

@@ -39,9 +39,6 @@ accounts:
 func TestKilledAtRandomMoments(t *testing.T) {
 	t.Parallel()
 	rounds := 100
-	if testing.Short() {
-		rounds = 5
-	}
 	if s := os.Getenv("SMPPBRIDGE_CRASH_ROUNDS"); s != "" {
 		var err error
 		if rounds, err = strconv.Atoi(s); err != nil {

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"log/slog"
 	"net/http"
-	"net/http/httptest"
 	"path/filepath"
 	"strings"
 	"sync/atomic"
@@ -65,17 +64,17 @@ func loadCredentials(t *testing.T, config string) map[string]configs.Credential 
 // A node must start and accept messages even while STS is down. Once STS issues credentials,
 // the node must send the messages. The credentials must not appear in the log.
 func TestStartsWithoutSTS(t *testing.T) {
+	needsRealTime(t)
 	t.Parallel()
 	cfg := aliyunsim.DevConfig()
 	cfg.Accounts[0].Keys = []aliyunsim.Key{stsSession}
 	cfg.Reports = aliyunsim.ReportConfig{Delay: 20 * time.Millisecond, Window: 5 * time.Millisecond, Retries: retryEvery(50*time.Millisecond, 1000)}
-	sim, err := aliyunsim.New(cfg)
+	sim, err := aliyunsim.New(onTestNetwork(cfg))
 	if err != nil {
 		t.Fatal(err)
 	}
 	sts := new(fakeSTS)
-	srv := httptest.NewServer(sts)
-	t.Cleanup(srv.Close)
+	srv := serveHTTP(t, sts)
 	s := newSystem(t, sim, serveSimulator(t, sim), func(o *node.Options) {
 		o.Credentials, err = nodefiles.Credentials(loadCredentials(t, strings.ReplaceAll(assumedRole, "STS", srv.URL)), o.Log)
 		if err != nil {

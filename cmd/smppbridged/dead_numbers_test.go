@@ -36,34 +36,35 @@ func (s *system) failThirdTime(c *client, to string) {
 }
 
 func TestDeadNumbersInACluster(t *testing.T) {
-	t.Parallel()
-	const other = "13900000001"
-	f := startThree(t, func(o *node.Options) {
-		o.Policy = bytes.Replace(o.Policy, []byte("system_id: test,"), []byte("system_id: test, dead_numbers: refuse,"), 1)
-	})
-	_, s := f.leader()
-	s.sim.SetReportURL("")
-	c := s.bind("test", smpp.Transceiver)
-	s.failThirdTime(c, phone)
-	s.failThirdTime(c, other)
-	f.handOver()
-	var list adminapi.DeadNumbers
-	s.eventually("both numbers are listed", func() bool {
-		return s.requestJSON("GET", "/v1/dead-numbers?account=test", "", &list) == 200 && len(list.Numbers) == 2
-	})
-	want(t, "first listed number", list.Numbers[0].Phone, "139****0001")
+	inFakeTime(t, func(t *testing.T) {
+		const other = "13900000001"
+		f := startThree(t, func(o *node.Options) {
+			o.Policy = bytes.Replace(o.Policy, []byte("system_id: test,"), []byte("system_id: test, dead_numbers: refuse,"), 1)
+		})
+		_, s := f.leader()
+		s.sim.SetReportURL("")
+		c := s.bind("test", smpp.Transceiver)
+		s.failThirdTime(c, phone)
+		s.failThirdTime(c, other)
+		f.handOver()
+		var list adminapi.DeadNumbers
+		s.eventually("both numbers are listed", func() bool {
+			return s.requestJSON("GET", "/v1/dead-numbers?account=test", "", &list) == 200 && len(list.Numbers) == 2
+		})
+		want(t, "first listed number", list.Numbers[0].Phone, "139****0001")
 
-	s.hangUp()
-	s.restart()
-	c = s.bind("test", smpp.Transmitter)
-	status, _ := c.submit(phone, "hello")
-	want(t, "status of a submit to a dead number", status, smpp.StatusInvDstAdr)
-	s.mustRequest("GET", "/v1/dead-numbers?account=nobody", "", 404, nil)
-	s.mustRequest("POST", "/v1/dead-numbers", `{"account":"test","remove":["`+other+`","x"]}`, 400, nil)
-	var answer adminapi.DeadNumbersRemoved
-	s.mustRequest("POST", "/v1/dead-numbers", `{"account":"test","remove":["+86`+other+`","13900000002"]}`, 200, &answer)
-	want(t, "removed numbers", answer.Removed, 1)
-	c.mustSubmit(other, "hello")
-	s.mustRequest("POST", "/v1/messages/forget", `{"phone":"`+phone+`"}`, 200, nil)
-	c.mustSubmit(phone, "hello")
+		s.hangUp()
+		s.restart()
+		c = s.bind("test", smpp.Transmitter)
+		status, _ := c.submit(phone, "hello")
+		want(t, "status of a submit to a dead number", status, smpp.StatusInvDstAdr)
+		s.mustRequest("GET", "/v1/dead-numbers?account=nobody", "", 404, nil)
+		s.mustRequest("POST", "/v1/dead-numbers", `{"account":"test","remove":["`+other+`","x"]}`, 400, nil)
+		var answer adminapi.DeadNumbersRemoved
+		s.mustRequest("POST", "/v1/dead-numbers", `{"account":"test","remove":["+86`+other+`","13900000002"]}`, 200, &answer)
+		want(t, "removed numbers", answer.Removed, 1)
+		c.mustSubmit(other, "hello")
+		s.mustRequest("POST", "/v1/messages/forget", `{"phone":"`+phone+`"}`, 200, nil)
+		c.mustSubmit(phone, "hello")
+	})
 }

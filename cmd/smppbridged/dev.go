@@ -9,6 +9,7 @@ import (
 	"io"
 	"log/slog"
 	"net"
+	"net/http"
 	"os"
 	"strings"
 	"syscall"
@@ -38,6 +39,7 @@ type devFlags struct {
 	paused     bool
 	approve    bool
 	logLevel   string
+	host       node.Host // is no flag; only tests set it
 }
 
 func newDev() *cobra.Command {
@@ -166,6 +168,7 @@ func devOptions(f devFlags, sim string) (node.Options, error) {
 	cfg.DrainTime = configs.Duration(5 * time.Second)
 	return node.Options{
 		Node:           cfg,
+		Host:           f.host,
 		CallbackSecret: rand.Text(),
 		Credentials:    map[string]aliyun.Credentials{configs.DefaultCredential: key},
 		Policy:         []byte(strings.NewReplacer("ENDPOINT", sim, "HASH", hash, `webhook: ""`, fmt.Sprintf("webhook: %q", f.webhook)).Replace(policy)),
@@ -185,18 +188,21 @@ type simulator struct {
 // The user's policy files have this address as their endpoint.
 func startSimulatorAgain(ctx context.Context, f devFlags, last string, log *slog.Logger) (*simulator, error) {
 	if f.sim == defaultSimAddr && strings.HasPrefix(last, "127.0.0.1:") {
-		sim, err := startSimulator(ctx, last, f.approve, log)
+		sim, err := startSimulator(ctx, last, f, log)
 		if err == nil {
 			return sim, nil
 		}
 		log.Warn("the simulator gets a new address; if you have a policy file, update the endpoint of its route", "err", err)
 	}
-	return startSimulator(ctx, f.sim, f.approve, log)
+	return startSimulator(ctx, f.sim, f, log)
 }
 
-func startSimulator(ctx context.Context, listen string, approve bool, log *slog.Logger) (*simulator, error) {
+func startSimulator(ctx context.Context, listen string, f devFlags, log *slog.Logger) (*simulator, error) {
 	cfg := aliyunsim.DevConfig()
-	cfg.Log, cfg.Filing.Approve = log, approve
+	cfg.Log, cfg.Filing.Approve = log, f.approve
+	if f.host.Dial != nil {
+		cfg.Transport = &http.Transport{DialContext: f.host.Dial}
+	}
 	// The simulator pushes delivery reports to the node over HTTP. In a load test, the node can
 	// be slow to answer. Use a long timeout, because a failed push is retried only after a
 	// minute.
@@ -205,7 +211,7 @@ func startSimulator(ctx context.Context, listen string, approve bool, log *slog.
 	if err != nil {
 		return nil, err
 	}
-	l, err := net.Listen("tcp", listen)
+	l, err := f.host.ListenTCP(listen)
 	if err != nil {
 		return nil, err
 	}

@@ -105,7 +105,7 @@ func simulateWhenFree(ctx context.Context, f devFlags, log *slog.Logger) {
 	tick := time.NewTicker(200 * time.Millisecond)
 	defer tick.Stop()
 	for {
-		sim, err := startSimulator(ctx, f.sim, f.approve, log)
+		sim, err := startSimulator(ctx, f.sim, f, log)
 		if err == nil {
 			sim.SetReportURL(fmt.Sprintf("http://%s/callback/%s/smsreport", f.callback, devCallbackSecret))
 			sim.SetIncomingURL(fmt.Sprintf("http://%s/callback/%s/smsup", f.callback, devCallbackSecret))

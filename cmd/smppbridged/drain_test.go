@@ -8,7 +8,6 @@ import (
 
 	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/smpp"
-	"smppbridge/smpp/smpptest"
 )
 
 func wantAdminAnswer(s *system, method, path, body string, code int, text string) {
@@ -19,69 +18,73 @@ func wantAdminAnswer(s *system, method, path, body string, code int, text string
 }
 
 func TestDrainEmptiesLeaderAndUndrainRestoresIt(t *testing.T) {
-	s := startThree(t, devAccounts(t), func(o *node.Options) { o.SMPP.Listen, o.API.Listen = freeAddr(t), freeAddr(t) }).awaitLeader()
-	app, e := newApplication(s, "test"), smpptest.Dial(t, s.SMPPAddr.String())
-	e.MustBind(smpp.Transmitter, "test", password)
+	inFakeTime(t, func(t *testing.T) {
+		s := startThree(t, devAccounts(t), func(o *node.Options) { o.SMPP.Listen, o.API.Listen = freeAddr(t), freeAddr(t) }).awaitLeader()
+		app, e := newApplication(s, "test"), dialESME(t, s.SMPPAddr.String())
+		e.MustBind(smpp.Transmitter, "test", password)
 
-	// A drain begins with a grace period (grace_ms). In this period, /readyz fails, but the
-	// node still accepts messages.
-	wantAdminAnswer(s, "POST", "/v1/drain", `{"grace_ms":-1}`, 400, "grace")
-	wantAdminAnswer(s, "POST", "/v1/drain", `{"grace_ms":3600001}`, 400, "grace")
-	wantAdminAnswer(s, "POST", "/v1/drain", `{"grace_ms":3600000}`, 200, `"empty": false`)
-	wantAdminAnswer(s, "GET", "/readyz", "", 503, "drained")
-	wantAdminAnswer(s, "GET", "/metrics", "", 200, "\nsmppbridge_drained 1")
-	wantAdminAnswer(s, "GET", "/v1/cluster/readiness", "", 200, "drained")
-	s.eventually("the leadership moves in the grace period", func() bool { return !s.Cluster.IsLeader() })
-	app.send(plainSMS).is(http.StatusOK, 0)
-	awaitForks()
-	wantAdminAnswer(s, "POST", "/v1/undrain", "", 200, `"draining": false`)
-	_, readiness := s.ask("GET", "/v1/cluster/readiness", "")
-	want(t, "the members see a drain after the undrain", strings.Contains(readiness, "drained"), false)
-
-	wantAdminAnswer(s, "POST", "/v1/drain", `{}`, 200, `"empty": false`)
-	unbind, _ := e.Expect(smpp.UnbindID)
-	e.Respond(unbind.Sequence, smpp.StatusOK, &smpp.UnbindResp{})
-	e.Close()
-	s.eventually("the drain is complete", func() bool { return s.Drainer.Status().Empty })
-	wantAdminAnswer(s, "GET", "/v1/drain", "", 200, `"leader": false`)
-	// While another program holds one of the ports, an undrain fails and leaves both closed.
-	for _, addr := range []net.Addr{s.SMPPAddr, s.APIAddr} {
-		awaitForks()
-		taken, err := net.Listen("tcp", addr.String())
-		if err != nil {
-			t.Fatalf("the drained node still has its port: %v", err)
-		}
-		wantAdminAnswer(s, "POST", "/v1/undrain", "", 409, "address already in use")
+		// A drain begins with a grace period (grace_ms). In this period, /readyz fails, but the
+		// node still accepts messages.
+		wantAdminAnswer(s, "POST", "/v1/drain", `{"grace_ms":-1}`, 400, "grace")
+		wantAdminAnswer(s, "POST", "/v1/drain", `{"grace_ms":3600001}`, 400, "grace")
+		wantAdminAnswer(s, "POST", "/v1/drain", `{"grace_ms":3600000}`, 200, `"empty": false`)
 		wantAdminAnswer(s, "GET", "/readyz", "", 503, "drained")
-		taken.Close()
-	}
+		wantAdminAnswer(s, "GET", "/metrics", "", 200, "\nsmppbridge_drained 1")
+		wantAdminAnswer(s, "GET", "/v1/cluster/readiness", "", 200, "drained")
+		s.eventually("the leadership moves in the grace period", func() bool { return !s.Cluster.IsLeader() })
+		app.send(plainSMS).is(http.StatusOK, 0)
+		awaitForks()
+		wantAdminAnswer(s, "POST", "/v1/undrain", "", 200, `"draining": false`)
+		_, readiness := s.ask("GET", "/v1/cluster/readiness", "")
+		want(t, "the members see a drain after the undrain", strings.Contains(readiness, "drained"), false)
 
-	awaitForks()
-	wantAdminAnswer(s, "POST", "/v1/undrain", "", 200, `"draining": false`)
-	wantAdminAnswer(s, "GET", "/metrics", "", 200, "\nsmppbridge_drained 0")
-	s.eventually("readiness", func() bool { return s.Ready() == nil })
-	c := s.bind("test", smpp.Transceiver)
-	c.receipt(c.mustSubmit("13900000001", "hello")) // A node that still moves its clients sends no receipt.
-	app.send(plainSMS).is(http.StatusOK, 0)
-	resp, err := http.Get("http://" + s.APIAddr.String() + "/api/sms/openapi.json")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer resp.Body.Close()
-	want(t, "the HTTP API closes connections after the undrain", resp.Close, false)
+		wantAdminAnswer(s, "POST", "/v1/drain", `{}`, 200, `"empty": false`)
+		unbind, _ := e.Expect(smpp.UnbindID)
+		e.Respond(unbind.Sequence, smpp.StatusOK, &smpp.UnbindResp{})
+		e.Close()
+		s.eventually("the drain is complete", func() bool { return s.Drainer.Status().Empty })
+		wantAdminAnswer(s, "GET", "/v1/drain", "", 200, `"leader": false`)
+		// While another program holds one of the ports, an undrain fails and leaves both closed.
+		for _, addr := range []net.Addr{s.SMPPAddr, s.APIAddr} {
+			awaitForks()
+			taken, err := listen("tcp", addr.String())
+			if err != nil {
+				t.Fatalf("the drained node still has its port: %v", err)
+			}
+			wantAdminAnswer(s, "POST", "/v1/undrain", "", 409, "address already in use")
+			wantAdminAnswer(s, "GET", "/readyz", "", 503, "drained")
+			taken.Close()
+		}
+
+		awaitForks()
+		wantAdminAnswer(s, "POST", "/v1/undrain", "", 200, `"draining": false`)
+		wantAdminAnswer(s, "GET", "/metrics", "", 200, "\nsmppbridge_drained 0")
+		s.eventually("readiness", func() bool { return s.Ready() == nil })
+		c := s.bind("test", smpp.Transceiver)
+		c.receipt(c.mustSubmit("13900000001", "hello")) // A node that still moves its clients sends no receipt.
+		app.send(plainSMS).is(http.StatusOK, 0)
+		resp, err := http.Get("http://" + s.APIAddr.String() + "/api/sms/openapi.json")
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer resp.Body.Close()
+		want(t, "the HTTP API closes connections after the undrain", resp.Close, false)
+	})
 }
 
 func TestDrainOfOnlyNodeNeedsForce(t *testing.T) {
-	s := startSystem(t, func(o *node.Options) { o.HTTP.Listen = freeAddr(t) })
-	wantAdminAnswer(s, "POST", "/v1/drain", `{}`, 409, "no other node")
-	wantAdminAnswer(s, "GET", "/readyz", "", 200, "ready")
-	want(t, "readiness that the members see after the refusal", s.Drainer.Readiness(t.Context())[0].Ready, "ready")
-	c := s.bind("test", smpp.Transmitter)
-	wantAdminAnswer(s, "POST", "/v1/drain", `{"force":true}`, 200, `"draining": true`)
-	unbind, _ := c.Expect(smpp.UnbindID)
-	s.eventually("the drain has looked for another leader", func() bool { return s.Drainer.Status().Problem != "" })
-	want(t, "the node is empty while a client is bound", s.Drainer.Status().Empty, false)
-	c.Respond(unbind.Sequence, smpp.StatusOK, &smpp.UnbindResp{})
-	c.Close()
-	s.eventually("the drain is complete", func() bool { return s.Drainer.Status().Empty })
+	inFakeTime(t, func(t *testing.T) {
+		s := startSystem(t, func(o *node.Options) { o.HTTP.Listen = freeAddr(t) })
+		wantAdminAnswer(s, "POST", "/v1/drain", `{}`, 409, "no other node")
+		wantAdminAnswer(s, "GET", "/readyz", "", 200, "ready")
+		want(t, "readiness that the members see after the refusal", s.Drainer.Readiness(t.Context())[0].Ready, "ready")
+		c := s.bind("test", smpp.Transmitter)
+		wantAdminAnswer(s, "POST", "/v1/drain", `{"force":true}`, 200, `"draining": true`)
+		unbind, _ := c.Expect(smpp.UnbindID)
+		s.eventually("the drain has looked for another leader", func() bool { return s.Drainer.Status().Problem != "" })
+		want(t, "the node is empty while a client is bound", s.Drainer.Status().Empty, false)
+		c.Respond(unbind.Sequence, smpp.StatusOK, &smpp.UnbindResp{})
+		c.Close()
+		s.eventually("the drain is complete", func() bool { return s.Drainer.Status().Empty })
+	})
 }

@@ -14,40 +14,42 @@ import (
 // file must be private or be in a private subdirectory. The test ignores the mode of the data
 // directory itself, because the operator may have created that directory.
 func TestFilesAreAccessibleOnlyToTheOwner(t *testing.T) {
-	old := syscall.Umask(0)
-	defer syscall.Umask(old)
-	s := startSystem(t)
-	c := s.bind("test", smpp.Transceiver)
-	c.receipt(c.mustSubmit(phone, "private"))
-	open := func(d fs.DirEntry) bool {
-		info, err := d.Info()
-		if errors.Is(err, fs.ErrNotExist) { // The running node has just deleted the file.
-			return false
-		}
-		return err != nil || info.Mode().Perm()&0o077 != 0
-	}
-	seen := 0
-	err := filepath.WalkDir(s.opts.DataDir, func(path string, d fs.DirEntry, err error) error {
-		switch {
-		case err != nil:
-			return err
-		case path == s.opts.DataDir:
-			return nil
-		case d.IsDir() && !open(d):
-			seen++
-			return fs.SkipDir
-		case !d.IsDir():
-			seen++
-			if open(d) {
-				t.Errorf("other users can access %s", filepath.Base(path))
+	inFakeTime(t, func(t *testing.T) {
+		old := syscall.Umask(0)
+		defer syscall.Umask(old)
+		s := startSystem(t)
+		c := s.bind("test", smpp.Transceiver)
+		c.receipt(c.mustSubmit(phone, "private"))
+		open := func(d fs.DirEntry) bool {
+			info, err := d.Info()
+			if errors.Is(err, fs.ErrNotExist) { // The running node has just deleted the file.
+				return false
 			}
+			return err != nil || info.Mode().Perm()&0o077 != 0
 		}
-		return nil
+		seen := 0
+		err := filepath.WalkDir(s.opts.DataDir, func(path string, d fs.DirEntry, err error) error {
+			switch {
+			case err != nil:
+				return err
+			case path == s.opts.DataDir:
+				return nil
+			case d.IsDir() && !open(d):
+				seen++
+				return fs.SkipDir
+			case !d.IsDir():
+				seen++
+				if open(d) {
+					t.Errorf("other users can access %s", filepath.Base(path))
+				}
+			}
+			return nil
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if seen < 2 {
+			t.Errorf("checked %d files and directories, want at least 2 (the state file and the Raft log)", seen)
+		}
 	})
-	if err != nil {
-		t.Fatal(err)
-	}
-	if seen < 2 {
-		t.Errorf("checked %d files and directories, want at least 2 (the state file and the Raft log)", seen)
-	}
 }

@@ -3,7 +3,6 @@ package main
 import (
 	"fmt"
 	"net/http"
-	"net/http/httptest"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -38,7 +37,7 @@ func prepareThreeWithKeys(t *testing.T) (*testCluster, []*changingKey) {
 	cfg.Accounts = append(cfg.Accounts, aliyunsim.Account{
 		Name: "foreign", Keys: []aliyunsim.Key{{ID: "foreign", Secret: simSecret}}, Signs: []aliyunsim.Sign{{Name: "别家公司"}},
 	})
-	sim, err := aliyunsim.New(cfg)
+	sim, err := aliyunsim.New(onTestNetwork(cfg))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -67,75 +66,77 @@ func (s *system) awaitMemberProblems(phrases ...string) {
 const unfitHandover = "handing over leadership because this node's AccessKey cannot send"
 
 func TestAnUnfitMemberIsNamedAndDoesNotSend(t *testing.T) {
-	t.Parallel()
-	f, keys := prepareThreeWithKeys(t)
-	n1, n2, n3 := f.nodes[0], f.nodes[1], f.nodes[2]
-	keys[2].set(t, "foreign", simSecret)
-	n2.opts.CallbackSecret, n2.opts.API.Listen = "another-secret-0123456789", "127.0.0.1:0"
-	f.start()
-	differences := []string{"n2 differs from the other members in whether the HTTP API", "n2 has another callback secret"}
-	n1.awaitMemberProblems(append(differences, "n3 belongs to a cloud account")...)
+	inFakeTime(t, func(t *testing.T) {
+		f, keys := prepareThreeWithKeys(t)
+		n1, n2, n3 := f.nodes[0], f.nodes[1], f.nodes[2]
+		keys[2].set(t, "foreign", simSecret)
+		n2.opts.CallbackSecret, n2.opts.API.Listen = "another-secret-0123456789", "127.0.0.1:0"
+		f.start()
+		differences := []string{"n2 differs from the other members in whether the HTTP API", "n2 has another callback secret"}
+		n1.awaitMemberProblems(append(differences, "n3 belongs to a cloud account")...)
 
-	c := n1.bind("test", smpp.Transmitter)
-	n1.ask(http.MethodPost, "/v1/cluster/transfer", `{"node":"n3"}`)
-	c.mustSubmit(phone, "hello")
-	n1.eventually("the SMS", func() bool { return n1.smsCount(phone) == 1 })
-	n1.eventually("the handover of n3", func() bool { return strings.Contains(n3.logs.String(), unfitHandover) })
-	for code := range f.sim.Counters().Calls["SendSms"] {
-		want(t, "answer to SendSms", code, "OK")
-	}
+		c := n1.bind("test", smpp.Transmitter)
+		n1.ask(http.MethodPost, "/v1/cluster/transfer", `{"node":"n3"}`)
+		c.mustSubmit(phone, "hello")
+		n1.eventually("the SMS", func() bool { return n1.smsCount(phone) == 1 })
+		n1.eventually("the handover of n3", func() bool { return strings.Contains(n3.logs.String(), unfitHandover) })
+		for code := range f.sim.Counters().Calls["SendSms"] {
+			want(t, "answer to SendSms", code, "OK")
+		}
 
-	// The leader's key goes bad while it leads, and n3 gets a good one.
-	leader := f.awaitLeader()
-	keys[2].set(t, "sim-key", simSecret)
-	keys[slices.Index(f.nodes, leader)].set(t, "sim-key", "mistyped")
-	n1.awaitMemberProblems(append(differences, "refuses the AccessKey of node "+leader.opts.NodeID)...)
-	n1.eventually("another leader", func() bool { return f.awaitLeader() != leader })
+		// The leader's key goes bad while it leads, and n3 gets a good one.
+		leader := f.awaitLeader()
+		keys[2].set(t, "sim-key", simSecret)
+		keys[slices.Index(f.nodes, leader)].set(t, "sim-key", "mistyped")
+		n1.awaitMemberProblems(append(differences, "refuses the AccessKey of node "+leader.opts.NodeID)...)
+		n1.eventually("another leader", func() bool { return f.awaitLeader() != leader })
+	})
 }
 
 func TestARefusalOfAllKeysMovesNothing(t *testing.T) {
-	t.Parallel()
-	f, keys := prepareThreeWithKeys(t)
-	f.start()
-	leader, other := f.leader()
-	leader.eventually("a list for each member and for the catalog", func() bool { return f.sim.Counters().Calls["QuerySmsSignList"]["OK"] >= 4 })
+	inFakeTime(t, func(t *testing.T) {
+		f, keys := prepareThreeWithKeys(t)
+		f.start()
+		leader, other := f.leader()
+		leader.eventually("a list for each member and for the catalog", func() bool { return f.sim.Counters().Calls["QuerySmsSignList"]["OK"] >= 4 })
 
-	// Only the leader notices by itself. The others last heard that their keys work.
-	leader.fault(aliyunsim.Fault{Kind: aliyunsim.FaultGateway, Action: "*", Code: "InvalidAccessKeyId.Inactive"})
-	keys[slices.Index(f.nodes, leader)].set(t, "spare", simSecret)
-	leader.awaitMemberProblems("AccessKey of node n1", "AccessKey of node n2", "AccessKey of node n3")
-	for _, s := range f.nodes {
-		if strings.Contains(s.logs.String(), unfitHandover) {
-			t.Errorf("%s handed over, although no member is fit", s.opts.NodeID)
+		// Only the leader notices by itself. The others last heard that their keys work.
+		leader.fault(aliyunsim.Fault{Kind: aliyunsim.FaultGateway, Action: "*", Code: "InvalidAccessKeyId.Inactive"})
+		keys[slices.Index(f.nodes, leader)].set(t, "spare", simSecret)
+		leader.awaitMemberProblems("AccessKey of node n1", "AccessKey of node n2", "AccessKey of node n3")
+		for _, s := range f.nodes {
+			if strings.Contains(s.logs.String(), unfitHandover) {
+				t.Errorf("%s handed over, although no member is fit", s.opts.NodeID)
+			}
 		}
-	}
 
-	if code, body := leader.ask(http.MethodPost, "/v1/drain", `{"grace_ms":0}`); code != http.StatusOK {
-		t.Fatalf("drain = %d %s, want 200", code, body)
-	}
-	other.eventually("a handover for the drain", func() bool { return f.awaitLeader() != leader })
+		if code, body := leader.ask(http.MethodPost, "/v1/drain", `{"grace_ms":0}`); code != http.StatusOK {
+			t.Fatalf("drain = %d %s, want 200", code, body)
+		}
+		other.eventually("a handover for the drain", func() bool { return f.awaitLeader() != leader })
+	})
 }
 
 func TestARefusedLeaderIsNamedAndAnotherSends(t *testing.T) {
-	t.Parallel()
-	sim, _ := newSimulator(t)
-	// All nodes have the same address here, so the RAM policy goes by the key.
-	api := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if strings.Contains(r.Header.Get("Authorization"), "outside") {
-			fmt.Fprint(w, `{"Code":"isp.RAM_PERMISSION_DENY","RequestId":"1"}`)
-			return
-		}
-		sim.Handler().ServeHTTP(w, r)
-	}))
-	t.Cleanup(api.Close)
-	f := prepareThreeAt(t, sim, api.Listener.Addr().String())
-	n1, n2, key := f.nodes[0], f.nodes[1], new(changingKey)
-	key.set(t, "outside", simSecret)
-	n1.opts.Credentials[configs.DefaultCredential] = key
-	f.start()
+	inFakeTime(t, func(t *testing.T) {
+		sim, _ := newSimulator(t)
+		// All nodes have the same address here, so the RAM policy goes by the key.
+		api := serveHTTP(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			if strings.Contains(r.Header.Get("Authorization"), "outside") {
+				fmt.Fprint(w, `{"Code":"isp.RAM_PERMISSION_DENY","RequestId":"1"}`)
+				return
+			}
+			sim.Handler().ServeHTTP(w, r)
+		}))
+		f := prepareThreeAt(t, sim, api.Listener.Addr().String())
+		n1, n2, key := f.nodes[0], f.nodes[1], new(changingKey)
+		key.set(t, "outside", simSecret)
+		n1.opts.Credentials[configs.DefaultCredential] = key
+		f.start()
 
-	n2.bind("otp", smpp.Transmitter).mustSubmit(phone, "您的验证码是"+privateCode+"，5分钟内有效，请勿泄露。")
-	n2.eventually("the SMS", func() bool { return n2.smsCount(phone) == 1 })
-	n2.awaitMemberProblems("refuses the sends of node n1")
-	n1.eventually("n1 to accept messages as a follower", func() bool { return n1.Ready() == nil })
+		n2.bind("otp", smpp.Transmitter).mustSubmit(phone, "您的验证码是"+privateCode+"，5分钟内有效，请勿泄露。")
+		n2.eventually("the SMS", func() bool { return n2.smsCount(phone) == 1 })
+		n2.awaitMemberProblems("refuses the sends of node n1")
+		n1.eventually("n1 to accept messages as a follower", func() bool { return n1.Ready() == nil })
+	})
 }

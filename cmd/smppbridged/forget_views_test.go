@@ -29,77 +29,78 @@ var keepForgotten = []string{
 // The test sends every reading request of adminCalls, which has one for each route. So a new view
 // is covered too.
 func TestForgetCoversEveryView(t *testing.T) {
-	t.Parallel()
-	s := startSystem(t, ownsNumbers, func(o *node.Options) {
-		o.API.Listen = "127.0.0.1:0"
-		o.Policy = []byte(strings.Replace(string(o.Policy), "on_uncertain: resend, resend_after: 1s", "on_uncertain: resend, resend_after: 30m", 1))
+	inFakeTime(t, func(t *testing.T) {
+		s := startSystem(t, ownsNumbers, func(o *node.Options) {
+			o.API.Listen = "127.0.0.1:0"
+			o.Policy = []byte(strings.Replace(string(o.Policy), "on_uncertain: resend, resend_after: 1s", "on_uncertain: resend, resend_after: 30m", 1))
+		})
+		app := newApplication(s, "test")
+		const submit = `{"phone":"` + phone + `","content":"private","ref":"order-1"}`
+		id := app.send(submit).id()
+		app.awaitFinal(id)
+		s.fault(aliyunsim.Fault{Kind: aliyunsim.FaultError500, Count: 1})
+		s.bind("test", smpp.Transceiver).mustSubmit(phone, "hello")
+		s.eventually("a message is uncertain", func() bool { return s.Store.Figures().Messages[store.StateUncertain] == 1 })
+		s.bind("otp", smpp.Transceiver).submit(phone, "refused")
+		_, err := s.Cluster.Propose(t.Context(), &store.Incoming{Items: []store.IncomingItem{
+			{Account: store.NoOwner, Source: store.Address{Addr: phone}, Text: incomingText},
+			{Account: store.NoOwner, Source: store.Address{Addr: "13900000001"}, Text: "stays"},
+		}})
+		want(t, "error", err, nil)
+		s.importAll()
+
+		fill := strings.NewReplacer("MESSAGE", id, "PHONE", phone, "DAY", journal.DayOf(time.Now()).String())
+		showing := func() (views []string) {
+			shows := func(body string) bool {
+				return strings.Contains(body, phone) || strings.Contains(body, "139****5678") || strings.Contains(body, incomingText)
+			}
+			for _, c := range adminCalls {
+				method, rest, _ := strings.Cut(fill.Replace(c.request), " ")
+				target, body, _ := strings.Cut(rest, " ")
+				reads := method == "GET" && strings.HasPrefix(target, "/v1/") || strings.HasPrefix(target, "/v1/messages/")
+				if !reads || slices.ContainsFunc(keepForgotten, func(view string) bool { return strings.HasPrefix(c.request, view) }) {
+					continue
+				}
+				if _, answer := s.adminRequest(method, target, body); shows(answer) {
+					views = append(views, c.request)
+				}
+			}
+			if shows(app.get(id).body) {
+				views = append(views, "HTTP API")
+			}
+			return views
+		}
+		before := strings.Join(showing(), "\n")
+		for _, view := range []string{"uncertain", "MESSAGE", "find", "refused", "incoming", "HTTP API"} {
+			if !strings.Contains(before, view) {
+				t.Errorf("the view %s does not show the number before it is forgotten", view)
+			}
+		}
+		copied := filepath.Join(s.opts.DataDir, node.JournalName, "2026-01-05.db.copy") // only an erasure complains about this file
+		write(t, copied, strings.Repeat(" ", 1<<20-5)+phone+strings.Repeat(" ", 1<<20))
+		s.mustRequest("POST", "/v1/messages/forget", `{"phone":"`+phone+`"}`, 200, nil)
+		if views := showing(); len(views) > 0 {
+			t.Errorf("these views show a forgotten number: %q", views)
+		}
+		var page adminapi.Incoming
+		s.mustRequest("GET", "/v1/incoming?full=true&limit=1", "", 200, &page)
+		if page.Total != 1 || len(page.Messages) != 1 || page.Messages[0].Text != "stays" {
+			t.Errorf("first page of incoming messages = %+v, want only the other person's message", page)
+		}
+		want(t, "delivered, as the HTTP API reports it", app.get(id).Data.Delivered, 1)
+		want(t, "the id for a repeated ref", app.send(submit).id(), id)
+		s.mustRequest("POST", "/v1/phones/blocks", `{"same_phone":"`+id+`"}`, 400, nil)
+
+		const now = `{"phone":"` + phone + `","now":true}`
+		if status, answer := s.adminRequest("POST", "/v1/messages/forget", now); status != 503 || !strings.Contains(answer, copied) {
+			t.Errorf("answer = %d %s, want an error that names the file", status, answer)
+		}
+		want(t, "error", os.Remove(copied), nil)
+		s.mustRequest("POST", "/v1/messages/forget", now, 200, nil)
+		want(t, "views of the erased number", strings.Join(showing(), "\n"), "")
+		later := app.send(`{"phone":"` + phone + `","content":"later"}`).id()
+		want(t, "a later message shows its number", strings.Contains(app.get(later).body, phone), true)
 	})
-	app := newApplication(s, "test")
-	const submit = `{"phone":"` + phone + `","content":"private","ref":"order-1"}`
-	id := app.send(submit).id()
-	app.awaitFinal(id)
-	s.fault(aliyunsim.Fault{Kind: aliyunsim.FaultError500, Count: 1})
-	s.bind("test", smpp.Transceiver).mustSubmit(phone, "hello")
-	s.eventually("a message is uncertain", func() bool { return s.Store.Figures().Messages[store.StateUncertain] == 1 })
-	s.bind("otp", smpp.Transceiver).submit(phone, "refused")
-	_, err := s.Cluster.Propose(t.Context(), &store.Incoming{Items: []store.IncomingItem{
-		{Account: store.NoOwner, Source: store.Address{Addr: phone}, Text: incomingText},
-		{Account: store.NoOwner, Source: store.Address{Addr: "13900000001"}, Text: "stays"},
-	}})
-	want(t, "error", err, nil)
-	s.importAll()
-
-	fill := strings.NewReplacer("MESSAGE", id, "PHONE", phone, "DAY", journal.DayOf(time.Now()).String())
-	showing := func() (views []string) {
-		shows := func(body string) bool {
-			return strings.Contains(body, phone) || strings.Contains(body, "139****5678") || strings.Contains(body, incomingText)
-		}
-		for _, c := range adminCalls {
-			method, rest, _ := strings.Cut(fill.Replace(c.request), " ")
-			target, body, _ := strings.Cut(rest, " ")
-			reads := method == "GET" && strings.HasPrefix(target, "/v1/") || strings.HasPrefix(target, "/v1/messages/")
-			if !reads || slices.ContainsFunc(keepForgotten, func(view string) bool { return strings.HasPrefix(c.request, view) }) {
-				continue
-			}
-			if _, answer := s.adminRequest(method, target, body); shows(answer) {
-				views = append(views, c.request)
-			}
-		}
-		if shows(app.get(id).body) {
-			views = append(views, "HTTP API")
-		}
-		return views
-	}
-	before := strings.Join(showing(), "\n")
-	for _, view := range []string{"uncertain", "MESSAGE", "find", "refused", "incoming", "HTTP API"} {
-		if !strings.Contains(before, view) {
-			t.Errorf("the view %s does not show the number before it is forgotten", view)
-		}
-	}
-	copied := filepath.Join(s.opts.DataDir, node.JournalName, "2026-01-05.db.copy") // only an erasure complains about this file
-	write(t, copied, strings.Repeat(" ", 1<<20-5)+phone+strings.Repeat(" ", 1<<20))
-	s.mustRequest("POST", "/v1/messages/forget", `{"phone":"`+phone+`"}`, 200, nil)
-	if views := showing(); len(views) > 0 {
-		t.Errorf("these views show a forgotten number: %q", views)
-	}
-	var page adminapi.Incoming
-	s.mustRequest("GET", "/v1/incoming?full=true&limit=1", "", 200, &page)
-	if page.Total != 1 || len(page.Messages) != 1 || page.Messages[0].Text != "stays" {
-		t.Errorf("first page of incoming messages = %+v, want only the other person's message", page)
-	}
-	want(t, "delivered, as the HTTP API reports it", app.get(id).Data.Delivered, 1)
-	want(t, "the id for a repeated ref", app.send(submit).id(), id)
-	s.mustRequest("POST", "/v1/phones/blocks", `{"same_phone":"`+id+`"}`, 400, nil)
-
-	const now = `{"phone":"` + phone + `","now":true}`
-	if status, answer := s.adminRequest("POST", "/v1/messages/forget", now); status != 503 || !strings.Contains(answer, copied) {
-		t.Errorf("answer = %d %s, want an error that names the file", status, answer)
-	}
-	want(t, "error", os.Remove(copied), nil)
-	s.mustRequest("POST", "/v1/messages/forget", now, 200, nil)
-	want(t, "views of the erased number", strings.Join(showing(), "\n"), "")
-	later := app.send(`{"phone":"` + phone + `","content":"later"}`).id()
-	want(t, "a later message shows its number", strings.Contains(app.get(later).body, phone), true)
 }
 
 func (s *system) adminRequest(method, target, body string) (int, string) {
@@ -108,23 +109,24 @@ func (s *system) adminRequest(method, target, body string) (int, string) {
 
 // The others have deleted their old log entries when the node returns.
 func TestLongAbsentNodeGetsItsWholeJournal(t *testing.T) {
-	t.Parallel()
-	f := startThree(t, func(o *node.Options) { o.Cluster.LogAge = configs.Duration(2 * time.Second) })
-	s, away := f.leader()
-	c := s.bind("test", smpp.Transceiver)
-	c.receipt(c.mustSubmit(phone, "hello"))
-	away.stop()
-	c.mustSubmit("13900000001", "hello")
-	s.eventually("the message is sent", func() bool { return s.journalColumn("segments") == s.journalColumn("1") })
-	missed, _ := s.Store.Applied()
-	s.eventually("the entries have left the logs", func() bool {
-		return !slices.ContainsFunc(f.nodes, func(n *system) bool { return n != away && n.Cluster.Figures().LogFirstIndex <= missed })
+	inFakeTime(t, func(t *testing.T) {
+		f := startThree(t, func(o *node.Options) { o.Cluster.LogAge = configs.Duration(2 * time.Second) })
+		s, away := f.leader()
+		c := s.bind("test", smpp.Transceiver)
+		c.receipt(c.mustSubmit(phone, "hello"))
+		away.stop()
+		c.mustSubmit("13900000001", "hello")
+		s.eventually("the message is sent", func() bool { return s.journalColumn("segments") == s.journalColumn("1") })
+		missed, _ := s.Store.Applied()
+		s.eventually("the entries have left the logs", func() bool {
+			return !slices.ContainsFunc(f.nodes, func(n *system) bool { return n != away && n.Cluster.Figures().LogFirstIndex <= missed })
+		})
+		away.start()
+		away.eventually("the journal is whole", func() bool {
+			away.importAll()
+			return away.journalColumn("steps") == s.journalColumn("steps") && len(away.Journal.Missing(time.Time{}, time.Time{})) == 0
+		})
+		want(t, "the node got a snapshot", away.Cluster.Figures().SnapshotsReceived > 0, true)
+		away.wantVisible("2 2 2")
 	})
-	away.start()
-	away.eventually("the journal is whole", func() bool {
-		away.importAll()
-		return away.journalColumn("steps") == s.journalColumn("steps") && len(away.Journal.Missing(time.Time{}, time.Time{})) == 0
-	})
-	want(t, "the node got a snapshot", away.Cluster.Figures().SnapshotsReceived > 0, true)
-	away.wantVisible("2 2 2")
 }

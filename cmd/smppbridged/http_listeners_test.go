@@ -36,7 +36,7 @@ func TestIdleConnectionsMakeRoomOnEveryHTTPListener(t *testing.T) {
 			}
 			// open leaves a connection idle after one request.
 			open := func(awaitAnswer bool) net.Conn {
-				conn, err := net.Dial(addrs[name].Network(), addrs[name].String())
+				conn, err := dial(addrs[name].Network(), addrs[name].String())
 				if err != nil {
 					t.Fatal(err)
 				}

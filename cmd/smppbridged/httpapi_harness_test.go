@@ -89,7 +89,7 @@ func (a application) call(method, path, body string, headers ...string) smsRespo
 			req.Header.Add(name, value)
 		}
 	}
-	client := http.Client{Timeout: waitTimeout, Transport: new(http.Transport)}
+	client := http.Client{Timeout: waitTimeout, Transport: &http.Transport{DialContext: dialContext}}
 	defer client.CloseIdleConnections()
 	resp, err := client.Do(req)
 	if err != nil {

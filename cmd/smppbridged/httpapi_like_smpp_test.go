@@ -12,36 +12,37 @@ import (
 // The test sends the same messages to two new nodes. It uses SMPP for one node and HTTP for the
 // other.
 func TestHTTPAndSMPPGetTheSameIDsAndJournal(t *testing.T) {
-	t.Parallel()
-	accounts := devAccounts(t, "decimal, message_id: dec10")
-	bySMPP, byHTTP := startSystem(t, accounts), startSystem(t, accounts)
-	for _, m := range []struct{ account, to, text string }{
-		{"test", phone, "private"},
-		{"otp", "+86 139-0000-0001", "您的验证码是471153，5分钟内有效，请勿泄露。"},
-		{"bank", "008613900000002", "【速通银行】尊敬的李雷，您的订单A17已发货，请注意查收。"},
-		{"legacy", phone, strings.Repeat("private", 20)},
-		{"decimal", phone, "private"},
-		{"dedupe", phone, "private"},
-		{"dedupe", phone, "private"},
-		{"otp", phone, "private"},
-		{"test", "12", "private"},
-	} {
-		status, id := bySMPP.bind(m.account, smpp.Transmitter).submit(m.to, m.text, func(m *smpp.SubmitSM) { m.RegisteredDelivery = 0 })
-		app := newApplication(byHTTP, m.account)
-		r := app.send(fmt.Sprintf(`{"phone":%q,"content":%q}`, m.to, m.text))
-		want(t, m.account+": code", r.Code, int(status))
-		want(t, m.account+": id", r.Data.ID, id)
-		if id != "" {
-			want(t, m.account+": id from GET", app.get(id).id(), id)
+	inFakeTime(t, func(t *testing.T) {
+		accounts := devAccounts(t, "decimal, message_id: dec10")
+		bySMPP, byHTTP := startSystem(t, accounts), startSystem(t, accounts)
+		for _, m := range []struct{ account, to, text string }{
+			{"test", phone, "private"},
+			{"otp", "+86 139-0000-0001", "您的验证码是471153，5分钟内有效，请勿泄露。"},
+			{"bank", "008613900000002", "【速通银行】尊敬的李雷，您的订单A17已发货，请注意查收。"},
+			{"legacy", phone, strings.Repeat("private", 20)},
+			{"decimal", phone, "private"},
+			{"dedupe", phone, "private"},
+			{"dedupe", phone, "private"},
+			{"otp", phone, "private"},
+			{"test", "12", "private"},
+		} {
+			status, id := bySMPP.bind(m.account, smpp.Transmitter).submit(m.to, m.text, func(m *smpp.SubmitSM) { m.RegisteredDelivery = 0 })
+			app := newApplication(byHTTP, m.account)
+			r := app.send(fmt.Sprintf(`{"phone":%q,"content":%q}`, m.to, m.text))
+			want(t, m.account+": code", r.Code, int(status))
+			want(t, m.account+": id", r.Data.ID, id)
+			if id != "" {
+				want(t, m.account+": id from GET", app.get(id).id(), id)
+			}
 		}
-	}
-	wantSMS(bySMPP, 6)
-	wantSMS(byHTTP, 6)
-	for _, column := range strings.Fields("number system_id phone template_code sign_name class route state ending err code segments cost head shape policy text") {
-		want(t, "journal column "+column, byHTTP.journalColumn(column), bySMPP.journalColumn(column))
-	}
-	want(t, "journal steps", stepNames(byHTTP), stepNames(bySMPP))
-	want(t, "recorded refusals", recordedRefusals(byHTTP, 2), recordedRefusals(bySMPP, 2))
+		wantSMS(bySMPP, 6)
+		wantSMS(byHTTP, 6)
+		for _, column := range strings.Fields("number system_id phone template_code sign_name class route state ending err code segments cost head shape policy text") {
+			want(t, "journal column "+column, byHTTP.journalColumn(column), bySMPP.journalColumn(column))
+		}
+		want(t, "journal steps", stepNames(byHTTP), stepNames(bySMPP))
+		want(t, "recorded refusals", recordedRefusals(byHTTP, 2), recordedRefusals(bySMPP, 2))
+	})
 }
 
 // stepNames lists the processing steps of all messages, as recorded in the message journal. The

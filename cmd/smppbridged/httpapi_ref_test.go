@@ -29,54 +29,48 @@ func stopFollowers(f *testCluster) (leader *system, restart func()) {
 // Raft log, but cannot commit it. The outcome is unknown, so the leader responds with 504. A
 // repeated request with the same ref (idempotency key) must not send a second SMS. Once the node
 // has noticed the outage, it responds with 503 and stores nothing.
-//
-// On a slow machine, the leader may notice the outage first and respond with 503. The test then
-// tries again.
 func TestHTTPUnknownResultIsRepeatedSafely(t *testing.T) {
-	t.Parallel()
-	f := startThree(t, devAccounts(t))
-	for _, s := range f.nodes {
-		s.eventually("the cluster has switched to the newest version", func() bool { return s.Store.ClusterVersion() == store.Version })
-	}
-	var r smsResponse
-	f.nodes[0].eventually("a response other than 503", func() bool {
+	inFakeTime(t, func(t *testing.T) {
+		f := startThree(t, devAccounts(t))
+		for _, s := range f.nodes {
+			s.eventually("the cluster has switched to the newest version", func() bool { return s.Store.ClusterVersion() == store.Version })
+		}
 		leader, restart := stopFollowers(f)
 		app := newApplication(leader, "test")
-		r = app.send(smsWithRef)
+		app.send(smsWithRef).is(504, 255)
 		leader.eventually("the node is neither the leader nor ready", func() bool {
 			return !leader.Cluster.IsLeader() && app.call(http.MethodGet, "/readyz", "").status == 503
 		})
 		app.send(plainSMS).is(503, 8)
 		restart()
-		return r.status != 503
+		id := newApplication(f.nodes[1], "test").send(smsWithRef).id()
+		want(t, "id from another node", newApplication(f.nodes[2], "test").send(smsWithRef).id(), id)
+		wantSMS(f.nodes[0], 1)
 	})
-	r.is(504, 255)
-	id := newApplication(f.nodes[1], "test").send(smsWithRef).id()
-	want(t, "id from another node", newApplication(f.nodes[2], "test").send(smsWithRef).id(), id)
-	wantSMS(f.nodes[0], 1)
 }
 
 func TestRefIsFoundAndMasked(t *testing.T) {
-	t.Parallel()
-	s := startSystem(t, devAccounts(t))
-	app, user := newApplication(s, "test"), userAt(t, s.HTTPAddr.String())
-	const ref = "login-13800138000"
-	id := app.send(plainSMSWith(`"ref":"1017"`)).id()
-	app.send(`{"phone":"13800138000,13900139000","content":"private","ref":"`+ref+`"}`).is(200, 0)
-	app.awaitFinal(id)
-	s.importAll()
-	want(t, "id for the ref", app.call(http.MethodGet, "/api/sms/refs/1017", "").id(), id)
-	newApplication(s, "otp").call(http.MethodDelete, "/api/sms/refs/1017", "").is(404, 12)
+	inFakeTime(t, func(t *testing.T) {
+		s := startSystem(t, devAccounts(t))
+		app, user := newApplication(s, "test"), userAt(t, s.HTTPAddr.String())
+		const ref = "login-13800138000"
+		id := app.send(plainSMSWith(`"ref":"1017"`)).id()
+		app.send(`{"phone":"13800138000,13900139000","content":"private","ref":"`+ref+`"}`).is(200, 0)
+		app.awaitFinal(id)
+		s.importAll()
+		want(t, "id for the ref", app.call(http.MethodGet, "/api/sms/refs/1017", "").id(), id)
+		newApplication(s, "otp").call(http.MethodDelete, "/api/sms/refs/1017", "").is(404, 12)
 
-	user.browse(200, "/messages", "q", "1017").shows("1 message", "had this ref")
-	user.browse(200, "/messages", "q", ref).shows("2 messages") // A redirect would put the number into a URL.
-	user.browse(200, "/messages/"+id).shows(">1017<")
-	user.browse(200, "/messages/export.csv").shows("login-138****8000", "!13800138000")
-	_, body := s.adminRequest(http.MethodPost, "/v1/messages/find", `{"ref":"`+ref+`","unmasked":true}`)
-	want(t, "whole refs", strings.Count(body, ref), 2)
-	user.browse(200, "/v1/audit").shows("ref=login-****8000", "!13800138000")
+		user.browse(200, "/messages", "q", "1017").shows("1 message", "had this ref")
+		user.browse(200, "/messages", "q", ref).shows("2 messages") // A redirect would put the number into a URL.
+		user.browse(200, "/messages/"+id).shows(">1017<")
+		user.browse(200, "/messages/export.csv").shows("login-138****8000", "!13800138000")
+		_, body := s.adminRequest(http.MethodPost, "/v1/messages/find", `{"ref":"`+ref+`","unmasked":true}`)
+		want(t, "whole refs", strings.Count(body, ref), 2)
+		user.browse(200, "/v1/audit").shows("ref=login-****8000", "!13800138000")
 
-	s.mustRequest(http.MethodPost, "/v1/messages/forget", `{"phone":"13800138000"}`, 200, nil)
-	user.browse(200, "/messages", "q", ref).shows("No message found")
-	user.browse(200, "/messages/export.csv").shows("139****9000", "!138****8000")
+		s.mustRequest(http.MethodPost, "/v1/messages/forget", `{"phone":"13800138000"}`, 200, nil)
+		user.browse(200, "/messages", "q", ref).shows("No message found")
+		user.browse(200, "/messages/export.csv").shows("139****9000", "!138****8000")
+	})
 }

@@ -26,17 +26,18 @@ func resendFailed(s *system) int {
 }
 
 func TestHTTPResendKeepsRefAndSignature(t *testing.T) {
-	t.Parallel()
-	s, app := startFailing(t, 2)
-	body := plainSMSWith(`"ref":"private-1","sign":"速通银行","ttl":600`)
-	app.send(body).is(200, 0)
-	// The provider rejects the original message and the first resend.
-	for range 2 {
-		wantSMS(s, 0)
-		want(t, "resent messages", resendFailed(s), 1)
-	}
-	wantSMS(s, 1)
-	want(t, "signature", s.sim.Ledger()[0].Sign, "速通银行")
-	app.send(body).is(200, 0)
-	wantSMS(s, 1)
+	inFakeTime(t, func(t *testing.T) {
+		s, app := startFailing(t, 2)
+		body := plainSMSWith(`"ref":"private-1","sign":"速通银行","ttl":600`)
+		app.send(body).is(200, 0)
+		// The provider rejects the original message and the first resend.
+		for range 2 {
+			wantSMS(s, 0)
+			want(t, "resent messages", resendFailed(s), 1)
+		}
+		wantSMS(s, 1)
+		want(t, "signature", s.sim.Ledger()[0].Sign, "速通银行")
+		app.send(body).is(200, 0)
+		wantSMS(s, 1)
+	})
 }

@@ -26,14 +26,23 @@ func (s *system) pushIncoming(elements string) {
 // deliver the reply to the account that sent the original message. Two events before the reply
 // must not change this: another account sends the phone a one-time code, and the node restarts.
 func TestDocumentedReplyOptsOut(t *testing.T) {
-	t.Parallel()
 	const payload = `{"phone_number":%q,"send_time":"2017-09-01 00:00:00","content":"R","dest_code":"1234","sequence_id":%s}`
 	for _, source := range []string{"push", "queue"} {
-		t.Run(source, func(t *testing.T) {
-			sim, addr := newQueueSimulator(t)
-			s := newSystem(t, sim, addr, readsQueues(addr), func(o *node.Options) { // Apply opt-outs to the message class "notice". The test avoids promotions, because they may be sent only at certain hours.
+		run := runInFakeTime
+		if source == "queue" {
+			run = runInRealTime
+		}
+		run(t, source, func(t *testing.T) {
+			sim, addr := newSimulator(t)
+			if source == "queue" {
+				sim, addr = newQueueSimulator(t)
+			}
+			s := newSystem(t, sim, addr, func(o *node.Options) { // Apply opt-outs to the message class "notice". The test avoids promotions, because they may be sent only at certain hours.
 				o.Policy = bytes.Replace(o.Policy, []byte("system_id: test,"), []byte("system_id: test, opt_out: {classes: [notice]},"), 1)
 			})
+			if source == "queue" {
+				readsQueues(addr)(&s.opts)
+			}
 			s.start()
 			s.endWithTest()
 			c, otp := s.bind("test", smpp.Transceiver), s.bind("otp", smpp.Transceiver)
@@ -59,23 +68,24 @@ func TestDocumentedReplyOptsOut(t *testing.T) {
 // /v1/incoming lists these messages. Without full=true, it masks the phone numbers and omits
 // the texts.
 func TestIncomingList(t *testing.T) {
-	t.Parallel()
-	s := startSystem(t)
-	s.pushIncoming(fmt.Sprintf(`{"phone_number":%q,"content":"hi","dest_code":"1234"},{"phone_number":%[1]q,"content":%q}`, phone, incomingText))
-	s.restart()
-	one := func(query, row string) uint64 {
-		t.Helper()
-		var a adminapi.Incoming
-		if st := s.requestJSON("GET", "/v1/incoming?"+query, "", &a); st != 200 || a.Total != 2 || len(a.Messages) != 1 {
-			t.Fatalf("%s: response = %d %+v, want one listed message and a total of 2", query, st, a)
+	inFakeTime(t, func(t *testing.T) {
+		s := startSystem(t)
+		s.pushIncoming(fmt.Sprintf(`{"phone_number":%q,"content":"hi","dest_code":"1234"},{"phone_number":%[1]q,"content":%q}`, phone, incomingText))
+		s.restart()
+		one := func(query, row string) uint64 {
+			t.Helper()
+			var a adminapi.Incoming
+			if st := s.requestJSON("GET", "/v1/incoming?"+query, "", &a); st != 200 || a.Total != 2 || len(a.Messages) != 1 {
+				t.Fatalf("%s: response = %d %+v, want one listed message and a total of 2", query, st, a)
+			}
+			m := a.Messages[0]
+			want(t, query, fmt.Sprintf("%s,%s,%d,%s", m.Phone, m.DestCode, m.Characters, m.Text), row)
+			return m.Seq
 		}
-		m := a.Messages[0]
-		want(t, query, fmt.Sprintf("%s,%s,%d,%s", m.Phone, m.DestCode, m.Characters, m.Text), row)
-		return m.Seq
-	}
-	first := one("limit=1", "139****5678,1234,2,")
-	one(fmt.Sprint("full=true&after=", first), phone+",,6,"+incomingText)
-	for _, query := range []string{"limit=0", "limit=1001", "limit=x", "after=-1"} {
-		want(t, query, s.requestJSON("GET", "/v1/incoming?"+query, "", new(any)), 400)
-	}
+		first := one("limit=1", "139****5678,1234,2,")
+		one(fmt.Sprint("full=true&after=", first), phone+",,6,"+incomingText)
+		for _, query := range []string{"limit=0", "limit=1001", "limit=x", "after=-1"} {
+			want(t, query, s.requestJSON("GET", "/v1/incoming?"+query, "", new(any)), 400)
+		}
+	})
 }

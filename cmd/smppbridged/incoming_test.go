@@ -51,104 +51,106 @@ func ownsNumbers(o *node.Options) {
 // An incoming message reaches the account's ESME, even if the node restarts before the ESME
 // binds. If the provider pushes a message twice, the ESME gets it once.
 func TestIncomingMessages(t *testing.T) {
-	t.Parallel()
-	s := startSystem(t, ownsNumbers)
-	s.sim.SetIncomingURL("http://" + s.CallbackAddr.String() + "/callback/" + callbackSecret + "/smsup")
-	up := aliyunsim.SmsUp{Phone: phone, Content: incomingText, DestCode: "106900001", SequenceID: 7, SendTime: "2026-11-21 10:00:00"}
-	if _, err := s.sim.Receive(up, up); err != nil {
-		t.Fatal(err)
-	}
-	if from, dest, text := s.bind("test", smpp.Receiver).nextIncoming(); from != phone || dest != up.DestCode || text != incomingText {
-		t.Errorf("unexpected incoming message: source length = %d, destination = %s, text length = %d", len(from), dest, len(text))
-	}
-	// Wait before disconnecting. The node would deliver an unacknowledged message again.
-	s.eventually("the first message is acknowledged", func() bool { return s.Store.Figures().Incoming == 0 })
-	s.hangUp()
-	s.eventually("no ESME is bound", func() bool { return len(s.Store.Binds("test")) == 0 })
-	up.Content, up.SequenceID = "second", 8
-	if _, err := s.sim.Receive(up); err != nil {
-		t.Fatal(err)
-	}
-	s.eventually("the second message is committed", func() bool { return s.Store.Figures().Incoming == 1 })
-	s.restart()
-	if _, _, text := s.bind("test", smpp.Transceiver).nextIncoming(); text != "second" {
-		t.Errorf("text after a restart = %q, want \"second\"", text)
-	}
-	s.eventually("the outbox is empty", func() bool { return s.Store.Figures().Incoming == 0 })
+	inFakeTime(t, func(t *testing.T) {
+		s := startSystem(t, ownsNumbers)
+		s.sim.SetIncomingURL("http://" + s.CallbackAddr.String() + "/callback/" + callbackSecret + "/smsup")
+		up := aliyunsim.SmsUp{Phone: phone, Content: incomingText, DestCode: "106900001", SequenceID: 7, SendTime: "2026-11-21 10:00:00"}
+		if _, err := s.sim.Receive(up, up); err != nil {
+			t.Fatal(err)
+		}
+		if from, dest, text := s.bind("test", smpp.Receiver).nextIncoming(); from != phone || dest != up.DestCode || text != incomingText {
+			t.Errorf("unexpected incoming message: source length = %d, destination = %s, text length = %d", len(from), dest, len(text))
+		}
+		// Wait before disconnecting. The node would deliver an unacknowledged message again.
+		s.eventually("the first message is acknowledged", func() bool { return s.Store.Figures().Incoming == 0 })
+		s.hangUp()
+		s.eventually("no ESME is bound", func() bool { return len(s.Store.Binds("test")) == 0 })
+		up.Content, up.SequenceID = "second", 8
+		if _, err := s.sim.Receive(up); err != nil {
+			t.Fatal(err)
+		}
+		s.eventually("the second message is committed", func() bool { return s.Store.Figures().Incoming == 1 })
+		s.restart()
+		if _, _, text := s.bind("test", smpp.Transceiver).nextIncoming(); text != "second" {
+			t.Errorf("text after a restart = %q, want \"second\"", text)
+		}
+		s.eventually("the outbox is empty", func() bool { return s.Store.Figures().Incoming == 0 })
+	})
 }
 
 // After a recipient opts out by replying "R", the node refuses submits to that phone number. An
 // operator can list and remove opt-outs. By default, the list masks the phone numbers.
 func TestOptOuts(t *testing.T) {
-	t.Parallel()
-	s := startSystem(t, ownsNumbers)
-	s.sim.SetIncomingURL("http://" + s.CallbackAddr.String() + "/callback/" + callbackSecret + "/smsup")
-	c := s.bind("test", smpp.Transceiver)
-	if _, err := s.sim.Receive(aliyunsim.SmsUp{Phone: phone, Content: "r", DestCode: "1069"}); err != nil {
-		t.Fatal(err)
-	}
-	c.nextIncoming()
-	if st, _ := c.submit(phone, "hello"); st != smpp.StatusInvDstAdr {
-		t.Errorf("submit status = %v, want ESME_RINVDSTADR", st)
-	}
-	var list adminapi.OptOuts
-	for query, want := range map[string]string{"": "139****5678", "&full=true": phone} {
-		if st := s.requestJSON("GET", "/v1/optouts?account=test"+query, "", &list); st != 200 || len(list.OptOuts) != 1 ||
-			list.OptOuts[0].Phone != want || list.OptOuts[0].By != "message" || list.Next != "" {
-			t.Errorf("query %q: response = %d %+v, want one opt-out from the incoming message", query, st, list)
+	inFakeTime(t, func(t *testing.T) {
+		s := startSystem(t, ownsNumbers)
+		s.sim.SetIncomingURL("http://" + s.CallbackAddr.String() + "/callback/" + callbackSecret + "/smsup")
+		c := s.bind("test", smpp.Transceiver)
+		if _, err := s.sim.Receive(aliyunsim.SmsUp{Phone: phone, Content: "r", DestCode: "1069"}); err != nil {
+			t.Fatal(err)
 		}
-	}
-	var changed struct{ Changed int }
-	if st := s.requestJSON("POST", "/v1/optouts", `{"account":"test","remove":["`+phone+`"]}`, &changed); st != 200 || changed.Changed != 1 {
-		t.Errorf("remove: status = %d, changed = %d; want 200 and 1", st, changed.Changed)
-	}
-	c.mustSubmit(phone, "hello")
-	numbers := make([]string, 5)
-	for i := range numbers {
-		numbers[i] = fmt.Sprintf("1391234000%d", i)
-	}
-	add, err := json.Marshal(map[string]any{"account": "test", "add": numbers})
-	if err != nil {
-		t.Fatal(err)
-	}
-	if st := s.requestJSON("POST", "/v1/optouts", string(add), &changed); st != 200 || changed.Changed != 5 {
-		t.Errorf("add: status = %d, changed = %d; want 200 and 5", st, changed.Changed)
-	}
-	var pages []string
-	for after := ""; ; after = list.Next {
-		list = adminapi.OptOuts{}
-		if st := s.requestJSON("GET", "/v1/optouts?account=test&full=true&limit=2&after="+after, "", &list); st != 200 || len(list.OptOuts) > 2 {
-			t.Fatalf("page: status = %d, numbers = %d; want 200 and at most 2", st, len(list.OptOuts))
+		c.nextIncoming()
+		if st, _ := c.submit(phone, "hello"); st != smpp.StatusInvDstAdr {
+			t.Errorf("submit status = %v, want ESME_RINVDSTADR", st)
 		}
-		for _, o := range list.OptOuts {
-			pages = append(pages, o.Phone)
+		var list adminapi.OptOuts
+		for query, want := range map[string]string{"": "139****5678", "&full=true": phone} {
+			if st := s.requestJSON("GET", "/v1/optouts?account=test"+query, "", &list); st != 200 || len(list.OptOuts) != 1 ||
+				list.OptOuts[0].Phone != want || list.OptOuts[0].By != "message" || list.Next != "" {
+				t.Errorf("query %q: response = %d %+v, want one opt-out from the incoming message", query, st, list)
+			}
 		}
-		if strings.Contains(list.Next, "1391234") {
-			t.Error("the page cursor contains an unencrypted phone number")
+		var changed struct{ Changed int }
+		if st := s.requestJSON("POST", "/v1/optouts", `{"account":"test","remove":["`+phone+`"]}`, &changed); st != 200 || changed.Changed != 1 {
+			t.Errorf("remove: status = %d, changed = %d; want 200 and 1", st, changed.Changed)
 		}
-		if list.Next == "" {
-			break
+		c.mustSubmit(phone, "hello")
+		numbers := make([]string, 5)
+		for i := range numbers {
+			numbers[i] = fmt.Sprintf("1391234000%d", i)
 		}
-	}
-	if fmt.Sprint(pages) != fmt.Sprint(numbers) {
-		t.Errorf("the pages list %d numbers, want the %d added numbers in order", len(pages), len(numbers))
-	}
-	for _, bad := range []struct {
-		method, path, body string
-		want               int
-	}{
-		{"GET", "/v1/optouts", "", 400},
-		{"GET", "/v1/optouts?account=test&limit=x", "", 400},
-		{"GET", "/v1/optouts?account=test&after=*", "", 400},
-		{"POST", "/v1/optouts", `{"account":"test","add":["x"],"remove":["y"]}`, 400},
-		{"POST", "/v1/optouts", `{"add":["13912345678"]}`, 400},
-		{"POST", "/v1/optouts", `{"account":"test","add":["13912345678","x13912345678"]}`, 400},
-		{"POST", "/v1/optouts", `{"account":"nobody","add":["13912345678"]}`, 404},
-		{"POST", "/v1/optouts", `{"account":"test","extra":"13912345678"}`, 400},
-	} {
-		var said map[string]string
-		if st := s.requestJSON(bad.method, bad.path, bad.body, &said); st != bad.want || strings.Contains(said["error"], phone) {
-			t.Errorf("%s %s %s: response = %d %q, want status %d and no phone number", bad.method, bad.path, bad.body, st, said["error"], bad.want)
+		add, err := json.Marshal(map[string]any{"account": "test", "add": numbers})
+		if err != nil {
+			t.Fatal(err)
 		}
-	}
+		if st := s.requestJSON("POST", "/v1/optouts", string(add), &changed); st != 200 || changed.Changed != 5 {
+			t.Errorf("add: status = %d, changed = %d; want 200 and 5", st, changed.Changed)
+		}
+		var pages []string
+		for after := ""; ; after = list.Next {
+			list = adminapi.OptOuts{}
+			if st := s.requestJSON("GET", "/v1/optouts?account=test&full=true&limit=2&after="+after, "", &list); st != 200 || len(list.OptOuts) > 2 {
+				t.Fatalf("page: status = %d, numbers = %d; want 200 and at most 2", st, len(list.OptOuts))
+			}
+			for _, o := range list.OptOuts {
+				pages = append(pages, o.Phone)
+			}
+			if strings.Contains(list.Next, "1391234") {
+				t.Error("the page cursor contains an unencrypted phone number")
+			}
+			if list.Next == "" {
+				break
+			}
+		}
+		if fmt.Sprint(pages) != fmt.Sprint(numbers) {
+			t.Errorf("the pages list %d numbers, want the %d added numbers in order", len(pages), len(numbers))
+		}
+		for _, bad := range []struct {
+			method, path, body string
+			want               int
+		}{
+			{"GET", "/v1/optouts", "", 400},
+			{"GET", "/v1/optouts?account=test&limit=x", "", 400},
+			{"GET", "/v1/optouts?account=test&after=*", "", 400},
+			{"POST", "/v1/optouts", `{"account":"test","add":["x"],"remove":["y"]}`, 400},
+			{"POST", "/v1/optouts", `{"add":["13912345678"]}`, 400},
+			{"POST", "/v1/optouts", `{"account":"test","add":["13912345678","x13912345678"]}`, 400},
+			{"POST", "/v1/optouts", `{"account":"nobody","add":["13912345678"]}`, 404},
+			{"POST", "/v1/optouts", `{"account":"test","extra":"13912345678"}`, 400},
+		} {
+			var said map[string]string
+			if st := s.requestJSON(bad.method, bad.path, bad.body, &said); st != bad.want || strings.Contains(said["error"], phone) {
+				t.Errorf("%s %s %s: response = %d %q, want status %d and no phone number", bad.method, bad.path, bad.body, st, said["error"], bad.want)
+			}
+		}
+	})
 }

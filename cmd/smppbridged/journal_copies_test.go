@@ -19,35 +19,36 @@ import (
 // journal, and that member must fetch a copy from the others. An operator can then download the
 // restored journal.
 func TestMemberCopiesTheJournal(t *testing.T) {
-	t.Parallel()
-	f := startThree(t)
-	leader, s := f.leader()
-	c := leader.bind("test", smpp.Transceiver)
-	c.receipt(c.mustSubmit("13912340000", "private"))
-	s.sync()
-	s.stop()
-	if err := os.RemoveAll(filepath.Join(s.opts.DataDir, node.JournalName)); err != nil {
-		t.Fatal(err)
-	}
-	s.start()
-	var status journal.Status
-	s.eventually("a complete journal", func() bool {
-		_, body := s.ask(http.MethodGet, "/v1/journal", "")
-		return json.Unmarshal([]byte(body), &status) == nil && len(status.Missing) == 0 &&
-			len(status.Members) == 2 && status.Members[0].Same == 1 && status.Members[1].Same == 1
-	})
-	for day, wanted := range map[string]int{status.Days[0].Day.String(): 200, "2001-01-01": 404, "..%2Fstate": 400} {
-		code, body := s.ask(http.MethodGet, "/v1/journal/days/"+day, "")
-		want(t, "status for "+day, code, wanted)
-		want(t, "the message is in the download for "+day, strings.Contains(body, "13912340000"), wanted == 200)
-	}
+	inFakeTime(t, func(t *testing.T) {
+		f := startThree(t)
+		leader, s := f.leader()
+		c := leader.bind("test", smpp.Transceiver)
+		c.receipt(c.mustSubmit("13912340000", "private"))
+		s.sync()
+		s.stop()
+		if err := os.RemoveAll(filepath.Join(s.opts.DataDir, node.JournalName)); err != nil {
+			t.Fatal(err)
+		}
+		s.start()
+		var status journal.Status
+		s.eventually("a complete journal", func() bool {
+			_, body := s.ask(http.MethodGet, "/v1/journal", "")
+			return json.Unmarshal([]byte(body), &status) == nil && len(status.Missing) == 0 &&
+				len(status.Members) == 2 && status.Members[0].Same == 1 && status.Members[1].Same == 1
+		})
+		for day, wanted := range map[string]int{status.Days[0].Day.String(): 200, "2001-01-01": 404, "..%2Fstate": 400} {
+			code, body := s.ask(http.MethodGet, "/v1/journal/days/"+day, "")
+			want(t, "status for "+day, code, wanted)
+			want(t, "the message is in the download for "+day, strings.Contains(body, "13912340000"), wanted == 200)
+		}
 
-	// The check before a backup finds a deleted row, and the member copies it again.
-	day := status.Days[0].Day
-	want(t, "error", s.Journal.Read(t.Context(), day, func(conn *sqlite3.Conn) error { return conn.Exec("DELETE FROM messages") }), nil)
-	s.ask(http.MethodGet, "/v1/journal?check=true", "")
-	s.eventually("the deleted row", func() bool {
-		page, err := s.Journal.Find(t.Context(), journal.Query{})
-		return err == nil && len(page.Messages) == 1 && len(page.Missing) == 0
+		// The check before a backup finds a deleted row, and the member copies it again.
+		day := status.Days[0].Day
+		want(t, "error", s.Journal.Read(t.Context(), day, func(conn *sqlite3.Conn) error { return conn.Exec("DELETE FROM messages") }), nil)
+		s.ask(http.MethodGet, "/v1/journal?check=true", "")
+		s.eventually("the deleted row", func() bool {
+			page, err := s.Journal.Find(t.Context(), journal.Query{})
+			return err == nil && len(page.Messages) == 1 && len(page.Missing) == 0
+		})
 	})
 }

@@ -127,7 +127,7 @@ func startLargeNode(b *testing.B) largeNode {
 	tuneCollector()
 	const anyPort = "127.0.0.1:0"
 	log := slog.New(slog.DiscardHandler)
-	sim, err := startSimulator(b.Context(), anyPort, false, log)
+	sim, err := startSimulator(b.Context(), anyPort, devFlags{}, log)
 	benchMust(b, err)
 	b.Cleanup(sim.stop)
 	opts, err := devOptions(devFlags{smpp: anyPort, http: anyPort, callback: anyPort, cluster: anyPort, data: b.TempDir()}, sim.addr)

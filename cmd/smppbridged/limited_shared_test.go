@@ -41,128 +41,134 @@ sync: {every: 0}
 }
 
 func TestRefusalsNameNoTemplateOfAnotherAccount(t *testing.T) {
-	t.Parallel()
-	s := startDepartments(t)
-	s.bind("lab", smpp.Transmitter).submit(phone, markedText)
-	s.bind("desk", smpp.Transmitter).submit(phone, markedText)
-	limited, owner := s.user("li", "view", "lab", "desk"), s.user("wang", "view", "lab", "desk", "otp")
-	for _, line := range []string{
-		"POST /v1/messages/refused {}", "GET /v1/accounts/lab", "GET /v1/accounts/desk", "GET /accounts/lab/refused",
-		`POST /v1/explain {"account":"desk","text":"` + markedText + `"}`,
-		`POST /v1/explain {"account":"desk","messages":[{"phone":"` + phone + `","text":"` + markedText + `"}]}`,
-	} {
-		want(t, "the template's owner sees its code in "+line, strings.Contains(owner.expect(200, line).body, "SMS_100000001"), true)
-		answer := limited.expect(200, line).body
-		s.wantNoMark(line, answer)
-		want(t, "the cause stays in "+line, strings.Contains(answer, "SMS_***"), true)
-	}
-	limited.with("Accept-Language", "zh").browse(200, "/accounts/lab/refused").shows("内容与模板 SMS_*** 匹配")
+	inFakeTime(t, func(t *testing.T) {
+		s := startDepartments(t)
+		s.bind("lab", smpp.Transmitter).submit(phone, markedText)
+		s.bind("desk", smpp.Transmitter).submit(phone, markedText)
+		limited, owner := s.user("li", "view", "lab", "desk"), s.user("wang", "view", "lab", "desk", "otp")
+		for _, line := range []string{
+			"POST /v1/messages/refused {}", "GET /v1/accounts/lab", "GET /v1/accounts/desk", "GET /accounts/lab/refused",
+			`POST /v1/explain {"account":"desk","text":"` + markedText + `"}`,
+			`POST /v1/explain {"account":"desk","messages":[{"phone":"` + phone + `","text":"` + markedText + `"}]}`,
+		} {
+			want(t, "the template's owner sees its code in "+line, strings.Contains(owner.expect(200, line).body, "SMS_100000001"), true)
+			answer := limited.expect(200, line).body
+			s.wantNoMark(line, answer)
+			want(t, "the cause stays in "+line, strings.Contains(answer, "SMS_***"), true)
+		}
+		limited.with("Accept-Language", "zh").browse(200, "/accounts/lab/refused").shows("内容与模板 SMS_*** 匹配")
 
-	var e adminapi.Explanation
-	_ = json.Unmarshal([]byte(limited.expect(200, `POST /v1/explain {"account":"lab","candidates":1,"text":"`+markedText+`"}`).body), &e)
-	want(t, "candidates, although many hidden templates are more similar", len(e.Candidates), 1)
+		var e adminapi.Explanation
+		_ = json.Unmarshal([]byte(limited.expect(200, `POST /v1/explain {"account":"lab","candidates":1,"text":"`+markedText+`"}`).body), &e)
+		want(t, "candidates, although many hidden templates are more similar", len(e.Candidates), 1)
+	})
 }
 
 func TestLimitedUserSeesTheFallbackTemplate(t *testing.T) {
-	t.Parallel()
-	s := startDepartments(t)
-	c := s.user("li", "operate", "desk")
-	s.root.expect(200, `POST /v1/brakes {"kind":"template","name":"SMS_100000003"}`)
-	id := s.bind("desk", smpp.Transmitter).mustSubmit(phone, "private")
-	s.importAll()
-	c.browse(200, "/").shows("Template SMS_100000003 is paused")
-	c.browse(200, "/templates/SMS_100000003")
-	const link = `href="/templates/SMS_100000003"`
-	want(t, "the message links to its template", strings.Contains(c.expect(200, "GET /messages/"+id).body, link), true)
-	want(t, "a client may name the template", strings.Contains(c.expect(200, "GET /v1/accounts/desk/client").body, "SMS_100000003"), false)
+	inFakeTime(t, func(t *testing.T) {
+		s := startDepartments(t)
+		c := s.user("li", "operate", "desk")
+		s.root.expect(200, `POST /v1/brakes {"kind":"template","name":"SMS_100000003"}`)
+		id := s.bind("desk", smpp.Transmitter).mustSubmit(phone, "private")
+		s.importAll()
+		c.browse(200, "/").shows("Template SMS_100000003 is paused")
+		c.browse(200, "/templates/SMS_100000003")
+		const link = `href="/templates/SMS_100000003"`
+		want(t, "the message links to its template", strings.Contains(c.expect(200, "GET /messages/"+id).body, link), true)
+		want(t, "a client may name the template", strings.Contains(c.expect(200, "GET /v1/accounts/desk/client").body, "SMS_100000003"), false)
 
-	doc, _ := json.Marshal(strings.Replace(string(s.opts.Policy), ", fallback_template: SMS_100000003", "", 1))
-	s.root.expect(200, fmt.Sprintf(`POST /v1/policy {"document":%s,"base":1}`, doc))
-	s.eventually("the account has lost the template", func() bool { return c.try("GET /v1/templates/SMS_100000003").code == 404 })
-	page := s.user("wang", "view", "desk").expect(200, "GET /messages/"+id).body // Another role has another cache.
-	want(t, "the message names its template", strings.Contains(page, "SMS_100000003"), true)
-	want(t, "the message links to a page that is gone", strings.Contains(page, link), false)
+		doc, _ := json.Marshal(strings.Replace(string(s.opts.Policy), ", fallback_template: SMS_100000003", "", 1))
+		s.root.expect(200, fmt.Sprintf(`POST /v1/policy {"document":%s,"base":1}`, doc))
+		s.eventually("the account has lost the template", func() bool { return c.try("GET /v1/templates/SMS_100000003").code == 404 })
+		page := s.user("wang", "view", "desk").expect(200, "GET /messages/"+id).body // Another role has another cache.
+		want(t, "the message names its template", strings.Contains(page, "SMS_100000003"), true)
+		want(t, "the message links to a page that is gone", strings.Contains(page, link), false)
+	})
 }
 
 // An opt-out without an owner applies to all accounts, but its phone can be any account's customer.
 func TestLimitedUserListsOnlyOwnOptOuts(t *testing.T) {
-	t.Parallel()
-	s := startSystem(t, func(o *node.Options) {
-		o.Policy = bytes.Replace(o.Policy, []byte("binds: 5,"), []byte("binds: 5, opt_out: {classes: [notice]},"), 1)
-	})
-	site := &markedSite{system: s, root: rootOf(s)}
-	site.root.add("boss", "admin", true)
-	s.sim.SetIncomingURL("http://" + s.CallbackAddr.String() + "/callback/" + callbackSecret + "/smsup")
-	if _, err := s.sim.Receive(aliyunsim.SmsUp{Phone: markedPhone, Content: "TD"}); err != nil {
-		t.Fatal(err)
-	}
-	const list = "GET /v1/optouts?account=test&full=true"
-	s.eventually("the opt-out", func() bool { return strings.Contains(site.root.try(list).body, markedPhone) })
-	c := site.user("li", "operate", "test")
-	c.expect(200, `POST /v1/optouts {"account":"test","add":["13600000000","13900000000"]}`)
-	var pages []string
-	for after, more := "", true; more; more = after != "" {
-		var page adminapi.OptOuts
-		_ = json.Unmarshal([]byte(c.expect(200, list+"&limit=1&after="+after).body), &page)
-		for _, o := range page.OptOuts {
-			pages = append(pages, o.Phone)
+	inFakeTime(t, func(t *testing.T) {
+		s := startSystem(t, func(o *node.Options) {
+			o.Policy = bytes.Replace(o.Policy, []byte("binds: 5,"), []byte("binds: 5, opt_out: {classes: [notice]},"), 1)
+		})
+		site := &markedSite{system: s, root: rootOf(s)}
+		site.root.add("boss", "admin", true)
+		s.sim.SetIncomingURL("http://" + s.CallbackAddr.String() + "/callback/" + callbackSecret + "/smsup")
+		if _, err := s.sim.Receive(aliyunsim.SmsUp{Phone: markedPhone, Content: "TD"}); err != nil {
+			t.Fatal(err)
 		}
-		pages, after = append(pages, "|"), page.Next
-	}
-	want(t, "pages", strings.Join(pages, " "), "13600000000 | 13900000000 |")
-	blocks := c.expect(200, `POST /v1/phones/blocks {"phone":"`+markedPhone+`"}`).body
-	want(t, "a search for the phone explains its refusals", strings.Contains(blocks, adminapi.BlockOptOut), true)
+		const list = "GET /v1/optouts?account=test&full=true"
+		s.eventually("the opt-out", func() bool { return strings.Contains(site.root.try(list).body, markedPhone) })
+		c := site.user("li", "operate", "test")
+		c.expect(200, `POST /v1/optouts {"account":"test","add":["13600000000","13900000000"]}`)
+		var pages []string
+		for after, more := "", true; more; more = after != "" {
+			var page adminapi.OptOuts
+			_ = json.Unmarshal([]byte(c.expect(200, list+"&limit=1&after="+after).body), &page)
+			for _, o := range page.OptOuts {
+				pages = append(pages, o.Phone)
+			}
+			pages, after = append(pages, "|"), page.Next
+		}
+		want(t, "pages", strings.Join(pages, " "), "13600000000 | 13900000000 |")
+		blocks := c.expect(200, `POST /v1/phones/blocks {"phone":"`+markedPhone+`"}`).body
+		want(t, "a search for the phone explains its refusals", strings.Contains(blocks, adminapi.BlockOptOut), true)
+	})
 }
 
 // A group can outlive its first message, which otherwise tells whose group it is.
 func TestAnotherAccountsGroupDoesNotExist(t *testing.T) {
-	t.Parallel()
-	s := startSystem(t, func(o *node.Options) { o.API.Listen = "127.0.0.1:0" })
-	site := &markedSite{system: s, root: rootOf(s)}
-	site.root.expect(200, `POST /v1/brakes {"kind":"prefix","name":"slow:+86137"}`, "GET /v1/brakes")
-	overHTTP := userAt(t, s.APIAddr.String()).with("Authorization", "Basic "+base64.StdEncoding.EncodeToString([]byte("slow:"+password)))
-	overHTTP.expect(200, `POST /api/sms/send {"phone":"`+phone+`,`+markedPhone+`","content":"private"}`)
-	s.eventually("the purge of the first message", func() bool {
-		_, _ = s.Cluster.Propose(t.Context(), &store.Purge{Before: time.Now().Add(time.Hour).UnixMilli(), Limit: 100}) // The loop repeats it.
-		_, _, err := s.Store.Lookup(1)
-		return errors.Is(err, store.ErrNotFound)
+	inFakeTime(t, func(t *testing.T) {
+		s := startSystem(t, func(o *node.Options) { o.API.Listen = "127.0.0.1:0" })
+		site := &markedSite{system: s, root: rootOf(s)}
+		site.root.expect(200, `POST /v1/brakes {"kind":"prefix","name":"slow:+86137"}`, "GET /v1/brakes")
+		overHTTP := userAt(t, s.APIAddr.String()).with("Authorization", "Basic "+base64.StdEncoding.EncodeToString([]byte("slow:"+password)))
+		overHTTP.expect(200, `POST /api/sms/send {"phone":"`+phone+`,`+markedPhone+`","content":"private"}`)
+		s.eventually("the purge of the first message", func() bool {
+			_, _ = s.Cluster.Propose(t.Context(), &store.Purge{Before: time.Now().Add(time.Hour).UnixMilli(), Limit: 100}) // The loop repeats it.
+			_, _, err := s.Store.Lookup(1)
+			return errors.Is(err, store.ErrNotFound)
+		})
+		site.root.add("boss", "admin", true)
+		const ofGroup, unknown = "GET /v1/messages/cmpp:133", "GET /v1/messages/cmpp:12805" // position 5 of the messages 1 and 100
+		want(t, "the owner finds the group", strings.Contains(site.user("wang", "view", "slow").expect(404, ofGroup).body, "the group"), true)
+		c := site.user("li", "view", "test")
+		want(t, "error", c.expect(404, ofGroup).field("error"), c.expect(404, unknown).field("error"))
 	})
-	site.root.add("boss", "admin", true)
-	const ofGroup, unknown = "GET /v1/messages/cmpp:133", "GET /v1/messages/cmpp:12805" // position 5 of the messages 1 and 100
-	want(t, "the owner finds the group", strings.Contains(site.user("wang", "view", "slow").expect(404, ofGroup).body, "the group"), true)
-	c := site.user("li", "view", "test")
-	want(t, "error", c.expect(404, ofGroup).field("error"), c.expect(404, unknown).field("error"))
 }
 
 func TestLimitedUserSeesThatAllSendingIsPaused(t *testing.T) {
-	t.Parallel()
-	s := startDepartments(t)
-	s.root.expect(200, "POST /v1/pause?reason=desk", `POST /v1/brakes {"kind":"route","name":"sim"}`)
-	c := s.user("li", "view", "lab")
-	c.browse(200, "/").shows("All sending is paused", "!no known problems", "!Route sim")
-	if body := c.expect(200, "GET /v1/brakes").body; !strings.Contains(body, `"all"`) || strings.Contains(body, "desk") {
-		t.Errorf("pauses = %s, want the pause of all sending without its reason", body)
-	}
-	want(t, "the problem links to the routes", strings.Contains(c.expect(200, "GET /").body, `href="/routes"`), false)
+	inFakeTime(t, func(t *testing.T) {
+		s := startDepartments(t)
+		s.root.expect(200, "POST /v1/pause?reason=desk", `POST /v1/brakes {"kind":"route","name":"sim"}`)
+		c := s.user("li", "view", "lab")
+		c.browse(200, "/").shows("All sending is paused", "!no known problems", "!Route sim")
+		if body := c.expect(200, "GET /v1/brakes").body; !strings.Contains(body, `"all"`) || strings.Contains(body, "desk") {
+			t.Errorf("pauses = %s, want the pause of all sending without its reason", body)
+		}
+		want(t, "the problem links to the routes", strings.Contains(c.expect(200, "GET /").body, `href="/routes"`), false)
+	})
 }
 
 func TestProblemOfATemplateCountsNoOtherMessages(t *testing.T) {
-	t.Parallel()
-	s := startDepartments(t) // The simulator does not know SMS_200.
-	c := s.user("li", "view", "lab")
-	c.expect(200, "GET /v1/problems") // The node samples its counters.
-	other := s.bind("desk", smpp.Transceiver)
-	other.receipt(other.mustSubmit(phone, labText))
-	value := func(c userClient) float64 {
-		var list adminapi.Problems
-		_ = json.Unmarshal([]byte(c.expect(200, "GET /v1/problems").body), &list)
-		for _, p := range list.Problems {
-			if p.Name == "SmppbridgeTemplateBlocked" {
-				return p.Value
+	inFakeTime(t, func(t *testing.T) {
+		s := startDepartments(t) // The simulator does not know SMS_200.
+		c := s.user("li", "view", "lab")
+		c.expect(200, "GET /v1/problems") // The node samples its counters.
+		other := s.bind("desk", smpp.Transceiver)
+		other.receipt(other.mustSubmit(phone, labText))
+		value := func(c userClient) float64 {
+			var list adminapi.Problems
+			_ = json.Unmarshal([]byte(c.expect(200, "GET /v1/problems").body), &list)
+			for _, p := range list.Problems {
+				if p.Name == "SmppbridgeTemplateBlocked" {
+					return p.Value
+				}
 			}
+			return -1
 		}
-		return -1
-	}
-	s.eventually("the problem counts the message", func() bool { return value(s.root) > 0 })
-	want(t, "the value for a limited user", value(c), 0.0)
+		s.eventually("the problem counts the message", func() bool { return value(s.root) > 0 })
+		want(t, "the value for a limited user", value(c), 0.0)
+	})
 }

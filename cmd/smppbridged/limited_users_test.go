@@ -106,53 +106,54 @@ func TestLimitedUsersFindNoMark(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs with LONG=1")
 	}
-	t.Parallel()
-	s := startMarkedSite(t)
-	mux := s.AdminAPI().Routes()
-	markedState := func() (state string) {
-		for _, line := range []string{"GET /v1/optouts?account=zzmark", `POST /v1/messages/find {"account":"zzmark","steps":true}`} {
-			state += regexp.MustCompile(`"(since|behind_seconds)": .*`).ReplaceAllString(s.root.expect(200, line).body, "")
+	inFakeTime(t, func(t *testing.T) {
+		s := startMarkedSite(t)
+		mux := s.AdminAPI().Routes()
+		markedState := func() (state string) {
+			for _, line := range []string{"GET /v1/optouts?account=zzmark", `POST /v1/messages/find {"account":"zzmark","steps":true}`} {
+				state += regexp.MustCompile(`"(since|behind_seconds)": .*`).ReplaceAllString(s.root.expect(200, line).body, "")
+			}
+			return state + fmt.Sprint(strings.Count(s.root.expect(200, "GET /v1/brakes").body, markedAccount))
 		}
-		return state + fmt.Sprint(strings.Count(s.root.expect(200, "GET /v1/brakes").body, markedAccount))
-	}
-	before := markedState()
-	aims := map[string]*strings.Replacer{
-		"own":    strings.NewReplacer("otp", "test", "MESSAGE", s.own, "PHONE", phone, "SMS_100000001", "SMS_100000003"),
-		"marked": strings.NewReplacer("/test/test", "/zzmark/test", "test", markedAccount, "otp", markedAccount, "MESSAGE", s.sent, "PHONE", markedPhone),
-		"none":   strings.NewReplacer(`"account":"test"`, `"account":""`, `"account":"otp"`, `"account":""`, "account=test", "account=", "MESSAGE", s.held, "PHONE", phone),
-	}
-	for _, role := range []string{"view", "operate"} {
-		unlimited, limited := s.user(role+"-all", role), s.user(role+"-own", role, "test", "slow")
-		s.crawl(unlimited, limited)
-		untried := adminapi.Specs()
-		for _, call := range adminCalls {
-			for aim, replacer := range aims {
-				line := replacer.Replace(call.request)
-				words := strings.Fields(line)
-				req, _ := http.NewRequest(words[0], words[1], nil)
-				_, pattern := mux.Handler(req)
-				op := adminapi.SpecOf(pattern)
-				untried = slices.DeleteFunc(untried, func(other *adminapi.Spec) bool { return other == op })
-				if op.Role == adminapi.None {
-					continue
-				}
-				answer := limited.try(line)
-				s.wantNoMark(line, answer.body)
-				roleSuffices := slices.Index(rolesInOrder, role) >= slices.Index(rolesInOrder, call.role)
-				closed := op.Limited == adminapi.Closed || neverForLimited.MatchString(pattern)
-				switch refused := closed || !roleSuffices || strings.Contains(line, markedAccount); {
-				case refused && answer.code != http.StatusForbidden:
-					t.Errorf("%s as a limited %s: status %d, want 403", line, role, answer.code)
-				case !refused && aim == "own" && answer.code == http.StatusForbidden:
-					t.Errorf("%s as a limited %s: %s", line, role, answer.body)
+		before := markedState()
+		aims := map[string]*strings.Replacer{
+			"own":    strings.NewReplacer("otp", "test", "MESSAGE", s.own, "PHONE", phone, "SMS_100000001", "SMS_100000003"),
+			"marked": strings.NewReplacer("/test/test", "/zzmark/test", "test", markedAccount, "otp", markedAccount, "MESSAGE", s.sent, "PHONE", markedPhone),
+			"none":   strings.NewReplacer(`"account":"test"`, `"account":""`, `"account":"otp"`, `"account":""`, "account=test", "account=", "MESSAGE", s.held, "PHONE", phone),
+		}
+		for _, role := range []string{"view", "operate"} {
+			unlimited, limited := s.user(role+"-all", role), s.user(role+"-own", role, "test", "slow")
+			s.crawl(unlimited, limited)
+			untried := adminapi.Specs()
+			for _, call := range adminCalls {
+				for aim, replacer := range aims {
+					line := replacer.Replace(call.request)
+					words := strings.Fields(line)
+					req, _ := http.NewRequest(words[0], words[1], nil)
+					_, pattern := mux.Handler(req)
+					op := adminapi.SpecOf(pattern)
+					untried = slices.DeleteFunc(untried, func(other *adminapi.Spec) bool { return other == op })
+					if op.Role == adminapi.None {
+						continue
+					}
+					answer := limited.try(line)
+					s.wantNoMark(line, answer.body)
+					roleSuffices := slices.Index(rolesInOrder, role) >= slices.Index(rolesInOrder, call.role)
+					closed := op.Limited == adminapi.Closed || neverForLimited.MatchString(pattern)
+					switch refused := closed || !roleSuffices || strings.Contains(line, markedAccount); {
+					case refused && answer.code != http.StatusForbidden:
+						t.Errorf("%s as a limited %s: status %d, want 403", line, role, answer.code)
+					case !refused && aim == "own" && answer.code == http.StatusForbidden:
+						t.Errorf("%s as a limited %s: %s", line, role, answer.body)
+					}
 				}
 			}
+			for _, op := range untried {
+				t.Errorf("adminCalls has no request for %s", op.Pattern)
+			}
 		}
-		for _, op := range untried {
-			t.Errorf("adminCalls has no request for %s", op.Pattern)
-		}
-	}
-	want(t, "the marked account's data", markedState(), before)
+		want(t, "the marked account's data", markedState(), before)
+	})
 }
 
 var (
@@ -234,130 +235,134 @@ func (s *markedSite) crawl(unlimited, limited userClient) {
 }
 
 func TestAnotherAccountsMessageDoesNotExist(t *testing.T) {
-	t.Parallel()
-	s := startMarkedSite(t)
-	c := s.user("lab", "operate", "test")
-	times := regexp.MustCompile(`\d{4}-\d\d-\d\dT[^"]*`)
-	answer := func(line, id string) string {
-		a := c.try(strings.ReplaceAll(line, "ID", id))
-		return fmt.Sprint(a.code, times.ReplaceAllString(a.body, ""))
-	}
-	for marked, unknown := range map[string]string{
-		s.sent: "0000000099", s.held: "0000000099", s.sent + ".2": "0000000099.99", "2": "9", s.bizID: "9" + s.bizID[1:], "cmpp:256": "cmpp:12800",
-	} {
-		for _, line := range []string{
-			"GET /v1/messages/ID?explain=true", `POST /v1/messages/find {"id":"ID"}`, `POST /v1/messages/count {"id":"ID"}`,
-			`POST /v1/messages/find {"same_phone":"ID"}`, `POST /v1/messages/refused {"same_phone":"ID"}`,
-			`POST /v1/messages/resend {"id":"ID"}`, `POST /v1/messages/redeliver {"id":"ID"}`, `POST /v1/phones/blocks {"same_phone":"ID"}`,
-			`POST /v1/phones/unblock {"same_phone":"ID","account":"test","kind":"opt_out"}`,
-		} {
-			want(t, line+" for "+marked, answer(line, marked), answer(line, unknown))
+	inFakeTime(t, func(t *testing.T) {
+		s := startMarkedSite(t)
+		c := s.user("lab", "operate", "test")
+		times := regexp.MustCompile(`\d{4}-\d\d-\d\dT[^"]*`)
+		answer := func(line, id string) string {
+			a := c.try(strings.ReplaceAll(line, "ID", id))
+			return fmt.Sprint(a.code, times.ReplaceAllString(a.body, ""))
 		}
-	}
-	for _, query := range []string{`{}`, `{"by":["minute"]}`, `{"by":["template","hour"]}`, `{"by":["carrier","state"]}`, `{"phone":"` + phone + `"}`} {
-		var counts journal.Counts
-		_ = json.Unmarshal([]byte(c.expect(200, "POST /v1/messages/count "+query).body), &counts)
-		want(t, "total of "+query, counts.Total.Accepted, int64(1))
-	}
-	for _, line := range []string{`POST /v1/messages/find {"receipt":"waiting"}`, `POST /v1/messages/find {"ref":"zzmark-ref"}`} {
-		want(t, line, c.expect(200, line).field("messages"), "[]")
-	}
-	s.wantNoMark("", c.expect(200, `POST /v1/explain {"account":"test","text":"您的验证","candidates":9}`).body)
-	c.browse(200, "/").shows("Your accounts", "Template SMS_100000003 is paused")
-	want(t, "the account's own cap is shown", strings.Contains(c.expect(200, "GET /v1/accounts/test").body, "only-test"), true)
+		for marked, unknown := range map[string]string{
+			s.sent: "0000000099", s.held: "0000000099", s.sent + ".2": "0000000099.99", "2": "9", s.bizID: "9" + s.bizID[1:], "cmpp:256": "cmpp:12800",
+		} {
+			for _, line := range []string{
+				"GET /v1/messages/ID?explain=true", `POST /v1/messages/find {"id":"ID"}`, `POST /v1/messages/count {"id":"ID"}`,
+				`POST /v1/messages/find {"same_phone":"ID"}`, `POST /v1/messages/refused {"same_phone":"ID"}`,
+				`POST /v1/messages/resend {"id":"ID"}`, `POST /v1/messages/redeliver {"id":"ID"}`, `POST /v1/phones/blocks {"same_phone":"ID"}`,
+				`POST /v1/phones/unblock {"same_phone":"ID","account":"test","kind":"opt_out"}`,
+			} {
+				want(t, line+" for "+marked, answer(line, marked), answer(line, unknown))
+			}
+		}
+		for _, query := range []string{`{}`, `{"by":["minute"]}`, `{"by":["template","hour"]}`, `{"by":["carrier","state"]}`, `{"phone":"` + phone + `"}`} {
+			var counts journal.Counts
+			_ = json.Unmarshal([]byte(c.expect(200, "POST /v1/messages/count "+query).body), &counts)
+			want(t, "total of "+query, counts.Total.Accepted, int64(1))
+		}
+		for _, line := range []string{`POST /v1/messages/find {"receipt":"waiting"}`, `POST /v1/messages/find {"ref":"zzmark-ref"}`} {
+			want(t, line, c.expect(200, line).field("messages"), "[]")
+		}
+		s.wantNoMark("", c.expect(200, `POST /v1/explain {"account":"test","text":"您的验证","candidates":9}`).body)
+		c.browse(200, "/").shows("Your accounts", "Template SMS_100000003 is paused")
+		want(t, "the account's own cap is shown", strings.Contains(c.expect(200, "GET /v1/accounts/test").body, "only-test"), true)
 
-	// The decimal id of the marked account's tenth message is also a hexadecimal id.
-	other, own := s.bind(markedAccount, smpp.Transmitter), s.bind("test", smpp.Transmitter)
-	for id := ""; id < "0000000015"; {
-		id = other.mustSubmit("13700000000", markedText)
-	}
-	shared := own.mustSubmit(phone, "private")
-	s.importAll()
-	want(t, "the shared id", shared, "0000000010")
-	s.marks = []string{markedAccount}
-	s.wantNoMark("", c.expect(200, "GET /v1/messages/"+shared+"?explain=true").body)
-	s.wantNoMark("", c.expect(200, `POST /v1/messages/find {"same_phone":"`+shared+`"}`).body)
-	c.expect(200, `POST /v1/messages/redeliver {"id":"`+shared+`","dry_run":true}`)
-	older := s.user("other", "view", markedAccount).expect(200, "GET /v1/messages/"+shared)
-	want(t, "owner and state of the older message", older.field("system_id")+" "+older.field("progress"), "zzmark waiting")
+		// The decimal id of the marked account's tenth message is also a hexadecimal id.
+		other, own := s.bind(markedAccount, smpp.Transmitter), s.bind("test", smpp.Transmitter)
+		for id := ""; id < "0000000015"; {
+			id = other.mustSubmit("13700000000", markedText)
+		}
+		shared := own.mustSubmit(phone, "private")
+		s.importAll()
+		want(t, "the shared id", shared, "0000000010")
+		s.marks = []string{markedAccount}
+		s.wantNoMark("", c.expect(200, "GET /v1/messages/"+shared+"?explain=true").body)
+		s.wantNoMark("", c.expect(200, `POST /v1/messages/find {"same_phone":"`+shared+`"}`).body)
+		c.expect(200, `POST /v1/messages/redeliver {"id":"`+shared+`","dry_run":true}`)
+		older := s.user("other", "view", markedAccount).expect(200, "GET /v1/messages/"+shared)
+		want(t, "owner and state of the older message", older.field("system_id")+" "+older.field("progress"), "zzmark waiting")
+	})
 }
 
 func TestLimitedUserEndsOnlyLimitedPauses(t *testing.T) {
-	t.Parallel()
-	s := startMarkedSite(t)
-	c := s.user("lab", "operate", "test")
-	const pause, resume = `POST /v1/brakes {"kind":"account","name":"test","mode":"refuse"}`, "DELETE /v1/brakes/account/test"
-	submit := func() smpp.Status {
-		s.sync()
-		c.expect(200, "GET /v1/brakes") // The node loads the pauses.
-		status, _ := s.clients[0].submit(phone, "private")
-		return status
-	}
-	c.expect(200, pause)
-	want(t, "status while paused", submit(), smpp.StatusThrottled)
-	c.browse(200, "/accounts/test").submit(303, "Resume test")
-	want(t, "status after the pause", submit(), smpp.StatusOK)
-	c.expect(404, resume)
+	inFakeTime(t, func(t *testing.T) {
+		s := startMarkedSite(t)
+		c := s.user("lab", "operate", "test")
+		const pause, resume = `POST /v1/brakes {"kind":"account","name":"test","mode":"refuse"}`, "DELETE /v1/brakes/account/test"
+		submit := func() smpp.Status {
+			s.sync()
+			c.expect(200, "GET /v1/brakes") // The node loads the pauses.
+			status, _ := s.clients[0].submit(phone, "private")
+			return status
+		}
+		c.expect(200, pause)
+		want(t, "status while paused", submit(), smpp.StatusThrottled)
+		c.browse(200, "/accounts/test").submit(303, "Resume test")
+		want(t, "status after the pause", submit(), smpp.StatusOK)
+		c.expect(404, resume)
 
-	c.expect(200, pause)
-	s.root.expect(200, `POST /v1/brakes {"kind":"account","name":"test","mode":"hold"}`)
-	want(t, "status under the operator's pause", submit(), smpp.StatusOK)
-	c.expect(403, resume, pause, "DELETE /v1/brakes/prefix/test:+234", "DELETE /v1/brakes/prefix/test:+234?expect=1h",
-		"DELETE /v1/brakes/template/SMS_100000003", "DELETE /v1/brakes/limited_account/zzmark", `POST /v1/brakes {"kind":"route","name":"sim"}`)
-	c.browse(200, "/accounts/test").shows("Only an operator of all accounts", "!/resume")
-	s.root.expect(200, resume)
-	s.root.expect(404, resume)
-	c.expect(200, pause)
-	s.root.expect(200, resume)
-	want(t, "status after the operator has ended both", submit(), smpp.StatusOK)
+		c.expect(200, pause)
+		s.root.expect(200, `POST /v1/brakes {"kind":"account","name":"test","mode":"hold"}`)
+		want(t, "status under the operator's pause", submit(), smpp.StatusOK)
+		c.expect(403, resume, pause, "DELETE /v1/brakes/prefix/test:+234", "DELETE /v1/brakes/prefix/test:+234?expect=1h",
+			"DELETE /v1/brakes/template/SMS_100000003", "DELETE /v1/brakes/limited_account/zzmark", `POST /v1/brakes {"kind":"route","name":"sim"}`)
+		c.browse(200, "/accounts/test").shows("Only an operator of all accounts", "!/resume")
+		s.root.expect(200, resume)
+		s.root.expect(404, resume)
+		c.expect(200, pause)
+		s.root.expect(200, resume)
+		want(t, "status after the operator has ended both", submit(), smpp.StatusOK)
+	})
 }
 
 func TestOnlyAllAccountsLiftsALimit(t *testing.T) {
-	t.Parallel()
-	s := startMarkedSite(t)
-	c := s.user("lab", "view", "quota", "slow", "slow")
-	change := func(status int, body string) string {
-		return s.root.expect(status, "POST /v1/users/lab "+body).field("accounts")
-	}
-	for _, body := range []string{`{"accounts":[]}`, `{"accounts":[""]}`, `{"accounts":["test",""]}`, `{"accounts":["tset"]}`, `{"role":"admin"}`, `{"accounts":["test"],"all_accounts":true}`} {
-		change(400, body)
-	}
-	s.root.expect(400, `POST /v1/users {"name":"a","role":"admin","accounts":["test"]}`, `POST /v1/users {"name":"a","role":"view","accounts":[]}`,
-		`POST /v1/users/boss {"accounts":["test"]}`)
-	want(t, "after a new role", change(200, `{"role":"operate","accounts":null}`), "[quota slow]")
-	want(t, "after a new token", change(200, `{"token":true}`), "[quota slow]")
-	want(t, "after a new list", change(200, `{"accounts":["quota"]}`), "[quota]")
-	c.expect(403, "GET /v1/accounts/slow")
+	inFakeTime(t, func(t *testing.T) {
+		s := startMarkedSite(t)
+		c := s.user("lab", "view", "quota", "slow", "slow")
+		change := func(status int, body string) string {
+			return s.root.expect(status, "POST /v1/users/lab "+body).field("accounts")
+		}
+		for _, body := range []string{`{"accounts":[]}`, `{"accounts":[""]}`, `{"accounts":["test",""]}`, `{"accounts":["tset"]}`, `{"role":"admin"}`, `{"accounts":["test"],"all_accounts":true}`} {
+			change(400, body)
+		}
+		s.root.expect(400, `POST /v1/users {"name":"a","role":"admin","accounts":["test"]}`, `POST /v1/users {"name":"a","role":"view","accounts":[]}`,
+			`POST /v1/users/boss {"accounts":["test"]}`)
+		want(t, "after a new role", change(200, `{"role":"operate","accounts":null}`), "[quota slow]")
+		want(t, "after a new token", change(200, `{"token":true}`), "[quota slow]")
+		want(t, "after a new list", change(200, `{"accounts":["quota"]}`), "[quota]")
+		c.expect(403, "GET /v1/accounts/slow")
 
-	doc, _ := json.Marshal(strings.Replace(string(s.opts.Policy), "system_id: quota", "system_id: renamed", 1))
-	s.root.expect(200, fmt.Sprintf(`POST /v1/policy {"document":%s,"base":1}`, doc))
-	s.eventually("the account is removed", func() bool { return c.try("GET /v1/accounts").field("accounts") == "[]" })
-	want(t, "messages", c.expect(200, "POST /v1/messages/find {}").field("messages"), "[]")
-	want(t, "templates", c.expect(200, "GET /v1/templates").field("templates"), "[]")
-	c.browse(200, "/").shows("no longer in the policy", "!zzmark")
-	want(t, "a removed account may stay", change(200, `{"accounts":["quota","test"]}`), "[quota test]")
-	want(t, "after all_accounts", change(200, `{"role":"admin","all_accounts":true}`), "<nil>")
-	c.expect(200, "GET /v1/accounts/zzmark")
+		doc, _ := json.Marshal(strings.Replace(string(s.opts.Policy), "system_id: quota", "system_id: renamed", 1))
+		s.root.expect(200, fmt.Sprintf(`POST /v1/policy {"document":%s,"base":1}`, doc))
+		s.eventually("the account is removed", func() bool { return c.try("GET /v1/accounts").field("accounts") == "[]" })
+		want(t, "messages", c.expect(200, "POST /v1/messages/find {}").field("messages"), "[]")
+		want(t, "templates", c.expect(200, "GET /v1/templates").field("templates"), "[]")
+		c.browse(200, "/").shows("no longer in the policy", "!zzmark")
+		want(t, "a removed account may stay", change(200, `{"accounts":["quota","test"]}`), "[quota test]")
+		want(t, "after all_accounts", change(200, `{"role":"admin","all_accounts":true}`), "<nil>")
+		c.expect(200, "GET /v1/accounts/zzmark")
+	})
 }
 
 func TestLimitedLoginsWithOpenIDConnect(t *testing.T) {
-	t.Parallel()
-	var up atomic.Bool
-	up.Store(true)
-	cfg := startIssuer(t, &up)
-	maps.Copy(*cfg.Roles, map[string]string{"lab": "operate", "xray": "operate", "desk": "view"})
-	cfg.Accounts = &map[string][]string{"lab": {"test"}, "xray": {"slow"}, "desk": {"otp"}}
-	s := startSystem(t, func(o *node.Options) { o.HTTP.OIDC = cfg })
-	guest := userAt(t, s.HTTPAddr.String())
-	rootOf(s).add("boss", "admin", true)
-	for groups, accounts := range map[string]string{
-		"lab desk all": "[test]", "lab xray": "[test slow]", "desk": "[otp]", "desk all": "[test otp slow narrow quota]", "lab ops": "[test otp slow narrow quota]",
-	} {
-		cookie, query := beginOIDC(guest)
-		code, _ := json.Marshal(map[string]any{"iss": cfg.Issuer, "aud": "sms", "sub": "li", "exp": 9e9, "groups": strings.Fields(groups),
-			"nonce": query.Get("nonce"), "challenge": query.Get("code_challenge")})
-		callback := "GET /login/oidc?" + url.Values{"code": {string(code)}, "state": {query.Get("state")}}.Encode()
-		page := strings.Fields(guest.with("Cookie", cookie).expect(200, callback).body)
-		want(t, "accounts of the groups "+groups, guest.as(page[len(page)-1]).expect(200, "GET /v1/names").field("account"), accounts)
-	}
+	inFakeTime(t, func(t *testing.T) {
+		var up atomic.Bool
+		up.Store(true)
+		cfg := startIssuer(t, &up)
+		maps.Copy(*cfg.Roles, map[string]string{"lab": "operate", "xray": "operate", "desk": "view"})
+		cfg.Accounts = &map[string][]string{"lab": {"test"}, "xray": {"slow"}, "desk": {"otp"}}
+		s := startSystem(t, func(o *node.Options) { o.HTTP.OIDC = cfg })
+		guest := userAt(t, s.HTTPAddr.String())
+		rootOf(s).add("boss", "admin", true)
+		for groups, accounts := range map[string]string{
+			"lab desk all": "[test]", "lab xray": "[test slow]", "desk": "[otp]", "desk all": "[test otp slow narrow quota]", "lab ops": "[test otp slow narrow quota]",
+		} {
+			cookie, query := beginOIDC(guest)
+			code, _ := json.Marshal(map[string]any{"iss": cfg.Issuer, "aud": "sms", "sub": "li", "exp": 9e9, "groups": strings.Fields(groups),
+				"nonce": query.Get("nonce"), "challenge": query.Get("code_challenge")})
+			callback := "GET /login/oidc?" + url.Values{"code": {string(code)}, "state": {query.Get("state")}}.Encode()
+			page := strings.Fields(guest.with("Cookie", cookie).expect(200, callback).body)
+			want(t, "accounts of the groups "+groups, guest.as(page[len(page)-1]).expect(200, "GET /v1/names").field("account"), accounts)
+		}
+	})
 }

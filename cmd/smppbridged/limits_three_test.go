@@ -13,7 +13,6 @@ import (
 	"testing"
 	"time"
 
-	"smppbridge/cmd/internal/daemontest"
 	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/smpp"
 	"smppbridge/store"
@@ -25,19 +24,20 @@ const calmQPS = 20
 // Each limit applies to the cluster as a whole and survives leader changes. More detailed tests
 // are in the packages "cluster" and "bridge".
 func TestLimitsOverThreeNodes(t *testing.T) {
-	t.Parallel()
-	f := startThree(t, withoutBatching, func(o *node.Options) {
-		route := regexp.MustCompile(`(?m)^  - {name: sim, .*$`).Find(o.Policy)
-		calm := bytes.Replace(bytes.Replace(route, []byte("name: sim"), []byte("name: calm"), 1), []byte("qps: 100000"), fmt.Appendf(nil, "qps: %d", calmQPS), 1)
-		o.Policy = bytes.Replace(o.Policy, route, append(append(bytes.Clone(route), '\n'), calm...), 1)
-		o.Policy = fmt.Appendf(o.Policy, "  - {system_id: calm, password_hash: %q, sign_name: 阿里云测试, templates: [SMS_100000003], route: calm}\n", hashOf(t, password))
+	inFakeTime(t, func(t *testing.T) {
+		f := startThree(t, withoutBatching, func(o *node.Options) {
+			route := regexp.MustCompile(`(?m)^  - {name: sim, .*$`).Find(o.Policy)
+			calm := bytes.Replace(bytes.Replace(route, []byte("name: sim"), []byte("name: calm"), 1), []byte("qps: 100000"), fmt.Appendf(nil, "qps: %d", calmQPS), 1)
+			o.Policy = bytes.Replace(o.Policy, route, append(append(bytes.Clone(route), '\n'), calm...), 1)
+			o.Policy = fmt.Appendf(o.Policy, "  - {system_id: calm, password_hash: %q, sign_name: 阿里云测试, templates: [SMS_100000003], route: calm}\n", hashOf(t, password))
+		})
+		subtest(t, "rate", func(t *testing.T) { f.testShared(t, "slow", 5) })
+		subtest(t, "quota", func(t *testing.T) { f.testShared(t, "quota", 4) })
+		subtest(t, "window", func(t *testing.T) { f.testSharedWindow(t) })
+		subtest(t, "binds", func(t *testing.T) { f.testBindStorm(t) })
+		subtest(t, "qps", func(t *testing.T) { f.testSharedQPS(t) })
+		subtest(t, "phone", func(t *testing.T) { f.testSharedPhone(t) })
 	})
-	t.Run("rate", func(t *testing.T) { f.testShared(t, "slow", 5) })
-	t.Run("quota", func(t *testing.T) { awayFromDayEdge(t); f.testShared(t, "quota", 4) })
-	t.Run("window", func(t *testing.T) { f.testSharedWindow(t) })
-	t.Run("binds", func(t *testing.T) { f.testBindStorm(t) })
-	t.Run("qps", func(t *testing.T) { f.testSharedQPS(t) })
-	t.Run("phone", func(t *testing.T) { f.testSharedPhone(t) })
 }
 
 // handOver transfers leadership to another node.
@@ -46,22 +46,14 @@ func (f *testCluster) handOver() {
 	f.handOverTo(f.nodes[(slices.Index(f.nodes, f.awaitLeader())+1)%len(f.nodes)])
 }
 
-// handOverTo makes the given node the leader. It retries, because on a busy machine a transfer
-// can fail or be undone by an election.
+// handOverTo makes the given node the leader.
 func (f *testCluster) handOverTo(other *system) {
 	f.t.Helper()
-	other.eventually("the chosen node is the leader", func() bool {
-		if other.Cluster.IsLeader() {
-			return true
-		}
-		code, body := other.ask(http.MethodPost, "/v1/cluster/transfer", fmt.Sprintf(`{"node":%q}`, other.opts.NodeID))
-		leads := other.Cluster.IsLeader()
-		failed := code == http.StatusServiceUnavailable || code == http.StatusConflict
-		if code != http.StatusOK && !failed && !leads {
-			f.t.Fatalf("transfer: %d %s", code, body)
-		}
-		return leads
-	})
+	if f.awaitLeader() == other {
+		return
+	}
+	other.mustRequest(http.MethodPost, "/v1/cluster/transfer", fmt.Sprintf(`{"node":%q}`, other.opts.NodeID), http.StatusOK, nil)
+	other.eventually("the chosen node is the leader", other.Cluster.IsLeader)
 }
 
 // postToAllMembers sends a POST request that the node forwards to all cluster members. The
@@ -211,7 +203,7 @@ type bindStorm struct {
 // bindBriefly binds, answers enquire_link for a short time, and disconnects. The ESME counts as
 // bound from its bind_resp until it starts to disconnect.
 func (b *bindStorm) bindBriefly(addr string, unbind bool) {
-	conn, err := net.DialTimeout("tcp", addr, 5*time.Second)
+	conn, err := dial("tcp", addr)
 	if err != nil {
 		return
 	}
@@ -251,10 +243,10 @@ func (b *bindStorm) bindBriefly(addr string, unbind bool) {
 
 // testSharedQPS checks that API calls stay within the route's qps while the leader changes.
 // Calls that have passed the rate limiter can still be delayed, and then reach the API in a
-// burst. The check allows for a delay of one second, or more on a busy machine.
+// burst. The check allows for a delay of one second.
 func (f *testCluster) testSharedQPS(t *testing.T) {
 	const messages = 60
-	before, longestStall := len(f.sim.Ledger()), daemontest.WatchStalls(t)
+	before := len(f.sim.Ledger())
 	clients := f.bindAll("calm")
 	for i := range messages / 3 {
 		if ids, others := submitAtOnce(clients, fmt.Sprintf("1391234%04d", i)); len(ids) != 3 {
@@ -266,7 +258,7 @@ func (f *testCluster) testSharedQPS(t *testing.T) {
 		f.handOver()
 	}
 	f.nodes[0].eventually("all messages are sent", func() bool { return len(f.sim.Ledger()) >= before+messages })
-	calls, underWay := f.sim.Ledger()[before:], time.Second+4*longestStall()
+	calls, underWay := f.sim.Ledger()[before:], time.Second
 	want(t, "calls", len(calls), messages)
 	for i := range calls {
 		for j := i; j < len(calls); j++ {
@@ -286,7 +278,7 @@ func (f *testCluster) testSharedQPS(t *testing.T) {
 // This must hold for submits to different nodes and after leader changes. The provider has the
 // same limit, and must never need to reject an API call.
 func (f *testCluster) testSharedPhone(t *testing.T) {
-	awayFromMinuteEdge(t)
+	awaitNextMinute()
 	const to = "13912349999"
 	clients := f.bindAll("otp")
 	text := "您的验证码是471153，5分钟内有效，请勿泄露。"
@@ -319,3 +311,6 @@ func (f *testCluster) testSharedPhone(t *testing.T) {
 	}
 	f.hangUp()
 }
+
+// awaitNextMinute gives a test of a limit per minute a whole calendar minute.
+func awaitNextMinute() { time.Sleep(time.Until(time.Now().Truncate(time.Minute).Add(time.Minute))) }

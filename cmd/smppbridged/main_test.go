@@ -13,11 +13,9 @@ import (
 	"smppbridge/cmd/internal/daemontest"
 )
 
-// TestMain runs the tests. Tests that start a node should call t.Parallel. They must not do so
-// if they send a signal, or change the umask or the environment.
+// TestMain runs the tests in fake time in turn, and then the parallel ones in real time.
 func TestMain(m *testing.M) {
-	// These tests spend most of their time waiting, so run many in parallel even on a small
-	// machine. The -parallel flag overrides this.
+	// Tests in real time mostly wait, so many fit on a small machine. The -parallel flag overrides this.
 	_ = flag.Set("test.parallel", "12")
 	daemontest.ClearEnvironment()
 	m.Run()
@@ -25,14 +23,14 @@ func TestMain(m *testing.M) {
 
 // These are short names for the parts of daemontest that most tests use.
 var (
-	write, freeAddr, listenLow, hashOf = daemontest.WriteFile, daemontest.FreeAddr, daemontest.ListenLow, daemontest.HashOf
-	serveSimulator, retryEvery, wait   = daemontest.ServeSimulator, daemontest.RetryEvery, daemontest.Sleep
+	write, listenLow, hashOf = daemontest.WriteFile, daemontest.ListenLow, daemontest.HashOf
+	retryEvery, wait         = daemontest.RetryEvery, daemontest.Sleep
 )
 
 type logBuffer = daemontest.Log
 
 func buildDaemon(t *testing.T) string {
-	daemontest.SkipIfShort(t, "TestKilledAtRandomMoments")
+	daemontest.SkipIfShort(t, "TestProgramSendsAMessage")
 	return daemontest.Program(t, "smppbridged")
 }
 
@@ -52,6 +50,9 @@ func mustReceive[T any](t *testing.T, ch <-chan T, what string) T {
 // and exec, a child shares the open files of the test process. The child could therefore still
 // hold a stopped node's file lock and ports.
 func awaitForks() {
+	if current.Load() != nil { // No other test runs.
+		return
+	}
 	syscall.ForkLock.RLock()
 	defer syscall.ForkLock.RUnlock()
 	// The lock ends during exec, but Linux releases the files only at its end. Until then, the

@@ -14,18 +14,14 @@ import (
 	"smppbridge/store/journal"
 )
 
-// searchMessages posts a query to /v1/messages/{verb}. On a busy machine, the journal (message
-// history) can lag, and the response then reports a gap. The helper repeats the query until the
-// gap is gone.
+// searchMessages posts a query to /v1/messages/{verb}. The response must report no gap in the journal.
 func searchMessages[T any](s *system, verb, body string) (v T) {
 	s.t.Helper()
-	s.eventually("a response that reports no gap in the journal", func() bool {
-		code, answer := request(s.t, http.MethodPost, "http://"+s.HTTPAddr.String()+"/v1/messages/"+verb, body)
-		if code != http.StatusOK || json.Unmarshal([]byte(answer), &v) != nil {
-			s.t.Fatalf("%s: response = %d %s, want 200 and JSON", verb, code, answer)
-		}
-		return strings.Contains(answer, `"missing": []`)
-	})
+	code, answer := request(s.t, http.MethodPost, "http://"+s.HTTPAddr.String()+"/v1/messages/"+verb, body)
+	if code != http.StatusOK || json.Unmarshal([]byte(answer), &v) != nil {
+		s.t.Fatalf("%s: response = %d %s, want 200 and JSON", verb, code, answer)
+	}
+	wantTexts(s.t, answer, `"missing": []`)
 	return v
 }
 
@@ -45,46 +41,48 @@ func awaitSteps(s *system, id, steps string) (m adminapi.Message) {
 }
 
 func TestMessageIsFoundAfterItsPurge(t *testing.T) {
-	t.Parallel()
-	s := startSystem(t, func(o *node.Options) { o.Paused = true })
-	c := s.bind("test", smpp.Transceiver)
-	id := c.mustSubmit(phone, "private")
-	want(t, "progress", awaitSteps(s, id, "accepted").Progress, "waiting")
-	s.Bridge.Resume()
-	c.receipt(id)
-	kept := awaitSteps(s, id, "accepted call answer ended receipt")
-	want(t, "progress", kept.Progress, "delivered")
-	if _, err := s.Cluster.Propose(t.Context(), &store.Purge{Before: time.Now().Add(time.Hour).UnixMilli(), Limit: 100}); err != nil {
-		t.Fatal(err)
-	}
-	purged := awaitSteps(s, id, "accepted call answer ended receipt")
-	want(t, "purged", purged.Purged, true)
-	kept.AcceptedAt, kept.DoneAt, kept.ChangedAt = kept.AcceptedAt.UTC(), kept.DoneAt.UTC(), purged.ChangedAt
-	// A purged message is read from the journal, which does not store the expiry time.
-	kept.ExpiresAt = time.Time{}
-	want(t, "fields of the purged message", purged.Where, kept.Where)
-
-	for _, body := range []string{`{}`, `{"phone":"+86 ` + phone + `"}`, `{"id":"` + s.sim.Ledger()[0].BizID + `"}`} {
-		if list := searchMessages[journal.Page](s, "find", body).Messages; len(list) != 1 || list[0].MessageID != id || list[0].Phone != kept.Phone {
-			t.Errorf("find %s = %+v, want the message with a masked phone", body, list)
+	inFakeTime(t, func(t *testing.T) {
+		s := startSystem(t, func(o *node.Options) { o.Paused = true })
+		c := s.bind("test", smpp.Transceiver)
+		id := c.mustSubmit(phone, "private")
+		want(t, "progress", awaitSteps(s, id, "accepted").Progress, "waiting")
+		s.Bridge.Resume()
+		c.receipt(id)
+		kept := awaitSteps(s, id, "accepted call answer ended receipt")
+		want(t, "progress", kept.Progress, "delivered")
+		if _, err := s.Cluster.Propose(t.Context(), &store.Purge{Before: time.Now().Add(time.Hour).UnixMilli(), Limit: 100}); err != nil {
+			t.Fatal(err)
 		}
-		want(t, "delivered messages", searchMessages[journal.Counts](s, "count", body).Total.Delivered, int64(1))
-	}
-	for _, body := range []string{``, `{"acount":"test"}`, `{"state":"lost"}`, `{"since":"today"}`} {
-		code, _ := request(t, http.MethodPost, "http://"+s.HTTPAddr.String()+"/v1/messages/find", body)
-		want(t, "status for "+body, code, http.StatusBadRequest)
-	}
+		purged := awaitSteps(s, id, "accepted call answer ended receipt")
+		want(t, "purged", purged.Purged, true)
+		kept.AcceptedAt, kept.DoneAt, kept.ChangedAt = kept.AcceptedAt.UTC(), kept.DoneAt.UTC(), purged.ChangedAt
+		// A purged message is read from the journal, which does not store the expiry time.
+		kept.ExpiresAt = time.Time{}
+		want(t, "fields of the purged message", purged.Where, kept.Where)
+
+		for _, body := range []string{`{}`, `{"phone":"+86 ` + phone + `"}`, `{"id":"` + s.sim.Ledger()[0].BizID + `"}`} {
+			if list := searchMessages[journal.Page](s, "find", body).Messages; len(list) != 1 || list[0].MessageID != id || list[0].Phone != kept.Phone {
+				t.Errorf("find %s = %+v, want the message with a masked phone", body, list)
+			}
+			want(t, "delivered messages", searchMessages[journal.Counts](s, "count", body).Total.Delivered, int64(1))
+		}
+		for _, body := range []string{``, `{"acount":"test"}`, `{"state":"lost"}`, `{"since":"today"}`} {
+			code, _ := request(t, http.MethodPost, "http://"+s.HTTPAddr.String()+"/v1/messages/find", body)
+			want(t, "status for "+body, code, http.StatusBadRequest)
+		}
+	})
 }
 
 func TestMessageRoutesWithoutAJournal(t *testing.T) {
-	t.Parallel()
-	s := startSystem(t, func(o *node.Options) { o.Paused, o.Journal.Enabled = true, false })
-	id := s.bind("test", smpp.Transceiver).mustSubmit(phone, "private")
-	if m := decoded[adminapi.Message](s, "/v1/messages/"+id); m.Progress != "waiting" || len(m.Missing) != 1 {
-		t.Errorf("message = %+v, want the progress \"waiting\" and one gap in the journal", m)
-	}
-	for _, verb := range []string{"find", "count"} {
-		code, _ := request(t, http.MethodPost, "http://"+s.HTTPAddr.String()+"/v1/messages/"+verb, "{}")
-		want(t, "status of "+verb, code, http.StatusConflict)
-	}
+	inFakeTime(t, func(t *testing.T) {
+		s := startSystem(t, func(o *node.Options) { o.Paused, o.Journal.Enabled = true, false })
+		id := s.bind("test", smpp.Transceiver).mustSubmit(phone, "private")
+		if m := decoded[adminapi.Message](s, "/v1/messages/"+id); m.Progress != "waiting" || len(m.Missing) != 1 {
+			t.Errorf("message = %+v, want the progress \"waiting\" and one gap in the journal", m)
+		}
+		for _, verb := range []string{"find", "count"} {
+			code, _ := request(t, http.MethodPost, "http://"+s.HTTPAddr.String()+"/v1/messages/"+verb, "{}")
+			want(t, "status of "+verb, code, http.StatusConflict)
+		}
+	})
 }

@@ -13,7 +13,6 @@ import (
 
 	"smppbridge/bridge/aliyun/aliyunsim"
 	"smppbridge/smpp"
-	"smppbridge/smpp/smpptest"
 	"smppbridge/store"
 )
 
@@ -21,57 +20,58 @@ import (
 // arbitrary input from an ESME or a provider. Otherwise the number of time series could grow
 // until the node runs out of memory.
 func TestMetrics(t *testing.T) {
-	t.Parallel()
-	s := startSystem(t)
-	s.hostileTraffic(1)
-	problems, err := testutil.GatherAndLint(s.Registry)
-	if err != nil || len(problems) > 0 {
-		t.Errorf("metric lint problems = %v, error = %v; want none", problems, err)
-	}
-	list, err := os.ReadFile("../../configs/testdata/metrics.txt")
-	if err != nil {
-		t.Fatal(err)
-	}
-	_, text := s.admin(http.MethodGet, "/metrics")
-	for name := range strings.FieldsSeq(string(list)) {
-		if !strings.Contains(text, "\n# TYPE "+name+" ") {
-			t.Errorf("the metric %s is missing", name)
+	inFakeTime(t, func(t *testing.T) {
+		s := startSystem(t)
+		s.hostileTraffic(1)
+		problems, err := testutil.GatherAndLint(s.Registry)
+		if err != nil || len(problems) > 0 {
+			t.Errorf("metric lint problems = %v, error = %v; want none", problems, err)
 		}
-	}
-	s.eventually("the node has fetched the provider's template list", func() bool {
+		list, err := os.ReadFile("../../configs/testdata/metrics.txt")
+		if err != nil {
+			t.Fatal(err)
+		}
 		_, text := s.admin(http.MethodGet, "/metrics")
-		return strings.Contains(text, "\nsmppbridge_bridge_catalog_age_seconds{")
-	})
-	before := s.series()
-	for _, series := range before {
-		if !strings.HasPrefix(series, "smppbridge_build_info{") && privateLabel.MatchString(templateLabel.ReplaceAllString(series, "")) {
-			t.Errorf("%s has a label with unbounded values", series)
+		for name := range strings.FieldsSeq(string(list)) {
+			if !strings.Contains(text, "\n# TYPE "+name+" ") {
+				t.Errorf("the metric %s is missing", name)
+			}
 		}
-	}
-	s.hostileTraffic(2)
-	for _, series := range s.series() {
-		if !slices.Contains(before, series) {
-			t.Errorf("unexpected new series %s; one of its labels may have unbounded values", series)
-		}
-	}
-	for series, least := range map[string]string{
-		`smppbridge_bridge_submits_total{account="test",status="ESME_ROK"}`:                        "[1-9]",
-		`smppbridge_bridge_submits_total{account="otp",status="ESME_RINVDFTMSGID"}`:                "2",
-		`smppbridge_smpp_responses_total{command="bind_transceiver_resp",status="ESME_RINVSYSID"}`: "2",
-		`smppbridge_aliyun_calls_total{code="other",route="sim"}`:                                  "2",
-		`smppbridge_aliyun_reports_total{result="forbidden"}`:                                      "2",
-		`smppbridge_cluster_leader`:                                                                "1",
-		`smppbridge_bridge_receipts_total{result="delivered"}`:                                     "[1-9]",
-		`smppbridge_smpp_responses_total{command="deliver_sm_resp",status="other"}`:                "2",
-		`smppbridge_smpp_pdus_total{command="other",direction="in"}`:                               "2",
-	} {
-		at := regexp.MustCompile(`(?m)^` + regexp.QuoteMeta(series) + " " + least)
-		// The test polls, because the node updates some counters with a short delay.
-		s.eventually(series+" is "+least, func() bool {
+		s.eventually("the node has fetched the provider's template list", func() bool {
 			_, text := s.admin(http.MethodGet, "/metrics")
-			return at.MatchString(text)
+			return strings.Contains(text, "\nsmppbridge_bridge_catalog_age_seconds{")
 		})
-	}
+		before := s.series()
+		for _, series := range before {
+			if !strings.HasPrefix(series, "smppbridge_build_info{") && privateLabel.MatchString(templateLabel.ReplaceAllString(series, "")) {
+				t.Errorf("%s has a label with unbounded values", series)
+			}
+		}
+		s.hostileTraffic(2)
+		for _, series := range s.series() {
+			if !slices.Contains(before, series) {
+				t.Errorf("unexpected new series %s; one of its labels may have unbounded values", series)
+			}
+		}
+		for series, least := range map[string]string{
+			`smppbridge_bridge_submits_total{account="test",status="ESME_ROK"}`:                        "[1-9]",
+			`smppbridge_bridge_submits_total{account="otp",status="ESME_RINVDFTMSGID"}`:                "2",
+			`smppbridge_smpp_responses_total{command="bind_transceiver_resp",status="ESME_RINVSYSID"}`: "2",
+			`smppbridge_aliyun_calls_total{code="other",route="sim"}`:                                  "2",
+			`smppbridge_aliyun_reports_total{result="forbidden"}`:                                      "2",
+			`smppbridge_cluster_leader`:                                                                "1",
+			`smppbridge_bridge_receipts_total{result="delivered"}`:                                     "[1-9]",
+			`smppbridge_smpp_responses_total{command="deliver_sm_resp",status="other"}`:                "2",
+			`smppbridge_smpp_pdus_total{command="other",direction="in"}`:                               "2",
+		} {
+			at := regexp.MustCompile(`(?m)^` + regexp.QuoteMeta(series) + " " + least)
+			// The test polls, because the node updates some counters with a short delay.
+			s.eventually(series+" is "+least, func() bool {
+				_, text := s.admin(http.MethodGet, "/metrics")
+				return at.MatchString(text)
+			})
+		}
+	})
 }
 
 // privateLabel matches two kinds of forbidden label value. One kind has five digits in a row,
@@ -89,7 +89,7 @@ var bucketBound = regexp.MustCompile(`(_bucket\{.*)le="[^"]*"`)
 // the callback port. Each n produces different input.
 func (s *system) hostileTraffic(n int) {
 	s.t.Helper()
-	stranger := smpptest.Dial(s.t, s.SMPPAddr.String())
+	stranger := dialESME(s.t, s.SMPPAddr.String())
 	want(s.t, "bind status", stranger.Bind(smpp.Transceiver, fmt.Sprint("hostile-", n), fmt.Sprint("no-", n)), smpp.StatusInvSysID)
 	stranger.Close()
 	c := s.bind("test", smpp.Transceiver)

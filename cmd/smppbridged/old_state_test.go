@@ -37,13 +37,12 @@ func stopAll(nodes []*system) {
 // sent, it restarts the nodes from the old copies. No SMS may be sent again, and all receipts
 // must arrive. The nodes must not reuse a message_id or an OutId (their ID for an API call).
 func TestOldStateSendsNothingTwice(t *testing.T) {
-	t.Parallel()
 	one := func(t *testing.T) []*system {
 		return []*system{startSystem(t, withoutBatching, func(o *node.Options) { o.HTTP.Listen = freeAddr(t) })}
 	}
-	t.Run("one node", func(t *testing.T) { testOldState(t, one(t), func() {}) })
-	t.Run("three nodes", func(t *testing.T) { testOldState(t, startThree(t, withoutBatching).nodes[:], func() {}) })
-	t.Run("recovered", func(t *testing.T) {
+	runInFakeTime(t, "one node", func(t *testing.T) { testOldState(t, one(t), func() {}) })
+	runInFakeTime(t, "three nodes", func(t *testing.T) { testOldState(t, startThree(t, withoutBatching).nodes[:], func() {}) })
+	runInFakeTime(t, "recovered", func(t *testing.T) {
 		nodes := one(t)
 		testOldState(t, nodes, func() {
 			nodes[0].wantRecoverError(exitUsage, "--restored", "--yes")

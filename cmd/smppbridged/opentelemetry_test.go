@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"io"
 	"net/http"
-	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"slices"
@@ -59,8 +58,7 @@ func (o *otlpReceiver) tree(trace, parent string) string {
 }
 
 func withTraces(t *testing.T, collector http.Handler, percent string) func(*node.Options) {
-	server := httptest.NewServer(collector)
-	t.Cleanup(server.Close)
+	server := serveHTTP(t, collector)
 	return func(o *node.Options) {
 		o.Traces.Endpoint = server.URL + "/v1/traces"
 		o.Policy = append(o.Policy, "\ntraces: {client_rate: 100, percent: "+percent+"}\n"...)

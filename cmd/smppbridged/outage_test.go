@@ -44,13 +44,13 @@ func startFailover(t *testing.T, inactive bool) *failover {
 	second.Name, second.Keys = "second", []aliyunsim.Key{{ID: "second-key", Secret: "second-secret"}}
 	cfg.Accounts[0].Keys = []aliyunsim.Key{{ID: "sim-key", Secret: simSecret, Inactive: inactive}}
 	cfg.Accounts = append(cfg.Accounts, second)
-	sim, err := aliyunsim.New(cfg)
+	sim, err := aliyunsim.New(onTestNetwork(cfg))
 	if err != nil {
 		t.Fatal(err)
 	}
 	r := &failover{}
 	for i := range r.endpoints {
-		if r.endpoints[i], err = net.Listen("tcp", "127.0.0.1:0"); err != nil {
+		if r.endpoints[i], err = listen("tcp", "127.0.0.1:0"); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -161,15 +161,17 @@ func (s *stream) send() (to string) {
 // During every kind of outage, the node switches to the next route. It switches back when the
 // first route recovers. Each message is sent once and gets a receipt.
 func TestOutageOfARoute(t *testing.T) {
-	t.Parallel()
 	kinds := []aliyunsim.OutageKind{aliyunsim.OutageRefuse, aliyunsim.OutageError500, aliyunsim.OutageBlackHole,
 		aliyunsim.OutageHTML502, aliyunsim.OutageEmpty503}
 	if testing.Short() {
 		kinds = kinds[:2]
 	}
 	for _, kind := range kinds {
-		t.Run(string(kind), func(t *testing.T) {
-			t.Parallel()
+		run := runInFakeTime
+		if kind == aliyunsim.OutageRefuse {
+			run = runInRealTime // The simulator opens a real port after this outage.
+		}
+		run(t, string(kind), func(t *testing.T) {
 			r := startFailover(t, false)
 			s := &stream{client: r.bind("test", smpp.Transceiver)}
 			for range 5 {
@@ -242,20 +244,21 @@ func (r *failover) awaitFailback(s *stream) {
 // Some errors affect a whole Alibaba Cloud account. The node must then skip all routes of that
 // account and use a different Alibaba Cloud account.
 func TestAccountErrorOnARoute(t *testing.T) {
-	t.Parallel()
-	r := startFailover(t, true)
-	s := &stream{client: r.bind("test", smpp.Transceiver)}
-	for i := range 20 {
-		to := s.send()
-		want(t, "receipt", s.receipt(s.ids[len(s.ids)-1]).State, smpp.StateDelivered)
-		if got := r.owners()[to]; !slices.Equal(got, []string{"second"}) {
-			t.Errorf("the message was sent by the provider accounts %v, want [second]", got)
+	inFakeTime(t, func(t *testing.T) {
+		r := startFailover(t, true)
+		s := &stream{client: r.bind("test", smpp.Transceiver)}
+		for i := range 20 {
+			to := s.send()
+			want(t, "receipt", s.receipt(s.ids[len(s.ids)-1]).State, smpp.StateDelivered)
+			if got := r.owners()[to]; !slices.Equal(got, []string{"second"}) {
+				t.Errorf("the message was sent by the provider accounts %v, want [second]", got)
+			}
+			// Check only after the first message, because the node may probe road1 later.
+			if i == 0 {
+				want(t, "calls on the second route, which has the same inactive key", r.calls("road1"), 0)
+			}
 		}
-		// Check only after the first message, because the node may probe road1 later.
-		if i == 0 {
-			want(t, "calls on the second route, which has the same inactive key", r.calls("road1"), 0)
-		}
-	}
-	circuits := strings.ReplaceAll(strings.Join(r.circuits(), ", "), "half-open", "open")
-	want(t, "circuits", circuits, "road0 open, road1 open, road2 closed")
+		circuits := strings.ReplaceAll(strings.Join(r.circuits(), ", "), "half-open", "open")
+		want(t, "circuits", circuits, "road0 open, road1 open, road2 closed")
+	})
 }

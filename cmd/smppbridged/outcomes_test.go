@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"syscall"
 	"testing"
 	"time"
 
@@ -19,7 +18,7 @@ import (
 // These are validity periods for messages that must expire during the test.
 const (
 	validBriefly    = "000000000001000R" // 1 s
-	validForOneCall = "000000000010000R" // 10 s, enough for one API call on a slow machine
+	validForOneCall = "000000000010000R" // 10 s, enough for one API call
 	// validPastAck is 4 s. The message expires after its submit_sm_resp is due, but before the
 	// node asks the provider about an unanswered API call.
 	validPastAck = "000000000004000R"
@@ -45,15 +44,16 @@ type outcomeRun struct {
 	toStored, toWaits string
 }
 
+// closedAddress refuses connections in the network of a bubble.
+const closedAddress = "127.0.0.1:1"
+
 // TestEveryOutcome makes the simulator produce every API error code and every kind of failed API
 // call. The ESME must get the expected result, and a message must never be sent twice.
 func TestEveryOutcome(t *testing.T) {
-	t.Parallel()
 	for name, cases := range map[string][]apiCase{
-		"service": serviceCases(), "gateway": gatewayCases(), "silence": silentCases(closedAddress(t)),
+		"service": serviceCases(), "gateway": gatewayCases(), "silence": silentCases(closedAddress),
 	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
+		runInFakeTime(t, name, func(t *testing.T) {
 			runOutcomeCases(t, cases)
 		})
 	}
@@ -85,9 +85,6 @@ func runOutcomeCases(t *testing.T, cases []apiCase) {
 		faults = append(faults, once, always)
 	}
 	s.fault(faults...)
-	// Avoid the end of a minute. The limits per phone number reset then, which would cause
-	// unexpected retries.
-	awayFromMinuteEdge(t)
 	for _, w := range runs {
 		w.begin(s)
 	}
@@ -95,7 +92,7 @@ func runOutcomeCases(t *testing.T, cases []apiCase) {
 		w.awaitAnswer()
 	}
 	for _, w := range runs {
-		t.Run(strings.ReplaceAll(w.name, " ", "_"), func(t *testing.T) { w.check(t, s) })
+		subtest(t, strings.ReplaceAll(w.name, " ", "_"), func(t *testing.T) { w.check(t, s) })
 	}
 	// Check that the refused messages got no receipts. The test clients read only the expected
 	// receipts. An extra receipt would therefore stay in the node's queue, the outbox.
@@ -117,13 +114,13 @@ func outcomePolicy(t *testing.T, addr string, cases []apiCase) []byte {
 		case c.route != "":
 			plain = c.route
 		}
-		timeout := "15s" // A refusal must not become a timeout on a slow machine.
+		timeout := "15s" // A refusal must not become a timeout.
 		if c.treatment == treatUncertain || c.treatment == treatSent {
 			timeout = "1s"
 		}
 		fmt.Fprintf(&routes, "  - {name: r%03d, %s, %s, account: x%03d, only_named: true, workers: 2, timeout: %s}\n", i, endpoint, plain, i, timeout)
 		const form = "  - {system_id: %c%03d, password_hash: \"HASH\", sign_name: 阿里云测试, templates: [SMS_100000003], route: r%03d, ack: %s, ack_within: %s}\n"
-		within := "20s" // long enough for an API call on a slow machine
+		within := "20s" // long enough for an API call
 		if c.treatment == treatUncertain {
 			// After an uncertain API call, the node waits until ack_within has passed. A short
 			// value keeps the test fast.
@@ -138,25 +135,6 @@ func outcomePolicy(t *testing.T, addr string, cases []apiCase) []byte {
 	}
 	doc := head + routes.String() + "accounts:\n" + accounts.String() + tail
 	return []byte(strings.NewReplacer("ENDPOINT", addr, "HASH", hashOf(t, password)).Replace(doc))
-}
-
-// closedAddress returns an address that refuses connections during the test. Its socket is
-// bound but does not listen.
-func closedAddress(t *testing.T) string {
-	t.Helper()
-	fd, err := syscall.Socket(syscall.AF_INET, syscall.SOCK_STREAM|syscall.SOCK_CLOEXEC, 0)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { syscall.Close(fd) })
-	if err := syscall.Bind(fd, &syscall.SockaddrInet4{Addr: [4]byte{127, 0, 0, 1}}); err != nil {
-		t.Fatal(err)
-	}
-	name, err := syscall.Getsockname(fd)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return fmt.Sprintf("127.0.0.1:%d", name.(*syscall.SockaddrInet4).Port)
 }
 
 // begin submits both messages. It waits only for the response to the first message.
@@ -255,35 +233,36 @@ func (w *outcomeRun) wantStored() (state smpp.MessageState, err string, sent int
 // The policy's "outcomes" section maps API error codes to the stat and err fields of receipts.
 // /v1/outcomes lists these mappings.
 func TestOutcomesInForce(t *testing.T) {
-	t.Parallel()
-	s := startSystem(t, func(o *node.Options) {
-		o.Policy = append(o.Policy, `
+	inFakeTime(t, func(t *testing.T) {
+		s := startSystem(t, func(o *node.Options) {
+			o.Policy = append(o.Policy, `
 outcomes:
   isv.BLACK_KEY_CONTROL_LIMIT: {stat: UNDELIV, err: "0B1"}
   isv.NEW: {class: permanent, status: ESME_RINVSERTYP, err: "0B2"}
 `...)
-	})
-	c := s.bind("test", smpp.Transceiver)
-	for code, wants := range map[string]smpp.Receipt{
-		"isv.BLACK_KEY_CONTROL_LIMIT": {State: smpp.StateUndeliverable, Err: "0B1"},
-		"isv.NEW":                     {State: smpp.StateRejected, Err: "0B2"},
-		"isv.CUSTOMER_REFUSED":        {State: smpp.StateRejected, Err: "107"},
-	} {
-		s.fault(aliyunsim.Fault{Kind: aliyunsim.FaultBusiness, Code: code})
-		r := c.receipt(c.mustSubmit(phone, "private"))
-		want(t, code+": stat", r.State, wants.State)
-		want(t, code+": err", r.Err, wants.Err)
-	}
-	shown := decoded[adminapi.Outcomes](s, "/v1/outcomes")
-	for _, line := range []adminapi.Outcome{
-		{Code: "isv.NEW", Class: "permanent", Status: "ESME_RINVSERTYP", Stat: "REJECTD", Err: "0B2", Policy: true},
-		{Code: "isv.BLACK_KEY_CONTROL_LIMIT", Class: "permanent", Status: "ESME_RSUBMITFAIL", Stat: "UNDELIV", Err: "0B1", Policy: true},
-		{Code: "isv.CUSTOMER_REFUSED", Class: "permanent", Status: "ESME_RSUBMITFAIL", Stat: "REJECTD", Err: "107"},
-	} {
-		if !slices.Contains(shown.Outcomes, line) {
-			t.Errorf("/v1/outcomes lacks the entry %+v", line)
+		})
+		c := s.bind("test", smpp.Transceiver)
+		for code, wants := range map[string]smpp.Receipt{
+			"isv.BLACK_KEY_CONTROL_LIMIT": {State: smpp.StateUndeliverable, Err: "0B1"},
+			"isv.NEW":                     {State: smpp.StateRejected, Err: "0B2"},
+			"isv.CUSTOMER_REFUSED":        {State: smpp.StateRejected, Err: "107"},
+		} {
+			s.fault(aliyunsim.Fault{Kind: aliyunsim.FaultBusiness, Code: code})
+			r := c.receipt(c.mustSubmit(phone, "private"))
+			want(t, code+": stat", r.State, wants.State)
+			want(t, code+": err", r.Err, wants.Err)
 		}
-	}
+		shown := decoded[adminapi.Outcomes](s, "/v1/outcomes")
+		for _, line := range []adminapi.Outcome{
+			{Code: "isv.NEW", Class: "permanent", Status: "ESME_RINVSERTYP", Stat: "REJECTD", Err: "0B2", Policy: true},
+			{Code: "isv.BLACK_KEY_CONTROL_LIMIT", Class: "permanent", Status: "ESME_RSUBMITFAIL", Stat: "UNDELIV", Err: "0B1", Policy: true},
+			{Code: "isv.CUSTOMER_REFUSED", Class: "permanent", Status: "ESME_RSUBMITFAIL", Stat: "REJECTD", Err: "107"},
+		} {
+			if !slices.Contains(shown.Outcomes, line) {
+				t.Errorf("/v1/outcomes lacks the entry %+v", line)
+			}
+		}
+	})
 }
 
 // A policy can specify a command_status by name, such as ESME_RSYSERR. The packages configs and

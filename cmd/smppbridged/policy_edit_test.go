@@ -13,7 +13,6 @@ import (
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/smpp"
-	"smppbridge/smpp/smpptest"
 	"smppbridge/store"
 )
 
@@ -40,168 +39,175 @@ func TestAccountIsAddedAndChanged(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs with LONG=1")
 	}
-	t.Parallel()
-	s := startSystem(t)
-	root := rootOf(s)
-	root.add("a", "admin", true)
-	operator := userAt(t, s.HTTPAddr.String()).as(root.add("o", "operate", true))
-	binds := func(password string) bool {
-		return smpptest.Dial(t, s.SMPPAddr.String()).Bind(smpp.Transmitter, "crm", password) == smpp.StatusOK
-	}
+	inFakeTime(t, func(t *testing.T) {
+		s := startSystem(t)
+		root := rootOf(s)
+		root.add("a", "admin", true)
+		operator := userAt(t, s.HTTPAddr.String()).as(root.add("o", "operate", true))
+		binds := func(password string) bool {
+			return dialESME(t, s.SMPPAddr.String()).Bind(smpp.Transmitter, "crm", password) == smpp.StatusOK
+		}
 
-	first := operator.expect(200, `POST /v1/accounts {"account":"crm","settings":{"rate":"０５０","bind.from":"127.0.0.1， ::1"}}`).field("password")
-	want(t, "change", s.lastChange(), "+- system_id: crm\n+password_hash: \"HASH\"\n+bind: {from: [\"127.0.0.1\", \"::1\"]}\n+rate: 50\n+ton_1: national")
-	want(t, "the new password binds", len(first) == 8 && binds(first), true)
-	want(t, "length of an HTTP password", len(operator.expect(200, `POST /v1/accounts {"account":"0123","protocol":"http"}`).field("password")), 24)
+		first := operator.expect(200, `POST /v1/accounts {"account":"crm","settings":{"rate":"０５０","bind.from":"127.0.0.1， ::1"}}`).field("password")
+		want(t, "change", s.lastChange(), "+- system_id: crm\n+password_hash: \"HASH\"\n+bind: {from: [\"127.0.0.1\", \"::1\"]}\n+rate: 50\n+ton_1: national")
+		want(t, "the new password binds", len(first) == 8 && binds(first), true)
+		want(t, "length of an HTTP password", len(operator.expect(200, `POST /v1/accounts {"account":"0123","protocol":"http"}`).field("password")), 24)
 
-	const change = `POST /v1/accounts/crm/password {"step":%q}`
-	lost := operator.expect(200, fmt.Sprintf(change, "begin")).field("password")
-	want(t, "cause", operator.expect(409, fmt.Sprintf(change, "begin")).field("cause"), "unfinished")
-	second := operator.expect(200, fmt.Sprintf(change, "again")).field("password")
-	want(t, "both passwords bind", binds(second) && binds(first), true)
-	want(t, "old sessions are named", strings.Contains(operator.expect(200, "GET /v1/accounts/crm").body, "2 sessions still use the old password: 127.0.0.1:"), true)
-	operator.expect(200, fmt.Sprintf(change, "finish"))
-	want(t, "change", s.lastChange(), `-old_password_hash: "HASH"`)
-	want(t, "only the new password binds", binds(second) && !binds(first) && !binds(lost), true)
-	want(t, "reason", newestReason(s), "account password crm --finish")
-	operator.expect(409, fmt.Sprintf(change, "again"), `POST /v1/accounts/crm/settings {"settings":{"rate":"1"},"base":1}`)
-	operator.expect(400, fmt.Sprintf(change, "end"))
-	operator.expect(404, "GET /v1/accounts/x/settings", `POST /v1/accounts/x/settings {"settings":{"rate":"1"}}`)
-	dry := root.expect(200, `POST /v1/accounts {"account":"901234","protocol":"cmpp","dry_run":true}`, `POST /v1/accounts {"account":"x","dry_run":true}`)
-	want(t, "password of a dry run", dry.field("password"), "<nil>")
+		const change = `POST /v1/accounts/crm/password {"step":%q}`
+		lost := operator.expect(200, fmt.Sprintf(change, "begin")).field("password")
+		want(t, "cause", operator.expect(409, fmt.Sprintf(change, "begin")).field("cause"), "unfinished")
+		second := operator.expect(200, fmt.Sprintf(change, "again")).field("password")
+		want(t, "both passwords bind", binds(second) && binds(first), true)
+		want(t, "old sessions are named", strings.Contains(operator.expect(200, "GET /v1/accounts/crm").body, "2 sessions still use the old password: 127.0.0.1:"), true)
+		operator.expect(200, fmt.Sprintf(change, "finish"))
+		want(t, "change", s.lastChange(), `-old_password_hash: "HASH"`)
+		want(t, "only the new password binds", binds(second) && !binds(first) && !binds(lost), true)
+		want(t, "reason", newestReason(s), "account password crm --finish")
+		operator.expect(409, fmt.Sprintf(change, "again"), `POST /v1/accounts/crm/settings {"settings":{"rate":"1"},"base":1}`)
+		operator.expect(400, fmt.Sprintf(change, "end"))
+		operator.expect(404, "GET /v1/accounts/x/settings", `POST /v1/accounts/x/settings {"settings":{"rate":"1"}}`)
+		dry := root.expect(200, `POST /v1/accounts {"account":"901234","protocol":"cmpp","dry_run":true}`, `POST /v1/accounts {"account":"x","dry_run":true}`)
+		want(t, "password of a dry run", dry.field("password"), "<nil>")
 
-	operator.expect(200, `POST /v1/accounts/slow/settings {"settings":{"rate":"","daily_quota":"1,000","default_alphabet":"gbk","dry_run":"True"}}`)
-	want(t, "change", strings.Contains(s.lastChange(), "templates: [SMS_100000003], daily_quota: 1000, default_alphabet: gbk, dry_run: true}"), true)
-	const webhook = `POST /v1/accounts/crm/settings {"settings":{"webhook":"http://127.0.0.1:1/url-token","bind.types":"http"}}`
-	operator.expect(403, webhook, `POST /v1/accounts {"account":"901234","protocol":"cmpp"}`, `POST /v1/accounts/otp/settings {"settings":{"protocol":"cmpp"}}`)
-	root.expect(200, webhook, `POST /v1/accounts {"account":"901234","protocol":"cmpp","secret":"old-secret"}`)
-	want(t, "CMPP secrets", string(accountkey.CMPPSecrets(s.Store, "901234", s.Cluster.Now())[0]), "old-secret")
+		operator.expect(200, `POST /v1/accounts/slow/settings {"settings":{"rate":"","daily_quota":"1,000","default_alphabet":"gbk","dry_run":"True"}}`)
+		want(t, "change", strings.Contains(s.lastChange(), "templates: [SMS_100000003], daily_quota: 1000, default_alphabet: gbk, dry_run: true}"), true)
+		const webhook = `POST /v1/accounts/crm/settings {"settings":{"webhook":"http://127.0.0.1:1/url-token","bind.types":"http"}}`
+		operator.expect(403, webhook, `POST /v1/accounts {"account":"901234","protocol":"cmpp"}`, `POST /v1/accounts/otp/settings {"settings":{"protocol":"cmpp"}}`)
+		root.expect(200, webhook, `POST /v1/accounts {"account":"901234","protocol":"cmpp","secret":"old-secret"}`)
+		want(t, "CMPP secrets", string(accountkey.CMPPSecrets(s.Store, "901234", s.Cluster.Now())[0]), "old-secret")
 
-	version := s.Store.Policy().Version
-	for body, cause := range map[string]string{
-		`{"account":"crm"}`:                                "account_exists",
-		`{"account":"a: b\n- c"}`:                          "invalid",
-		`{"account":"x","protocol":"sgip"}`:                "choice",
-		`{"account":"x","settings":{"dry_run":"yes"}}`:     "choice",
-		`{"account":"x","settings":{"rate":"1,5"}}`:        "number",
-		`{"account":"x","settings":{"binds":"1.5"}}`:       "whole_number",
-		`{"account":"x","settings":{"bind.from":","}}`:     "empty_list",
-		`{"account":"x","settings":{"bind.from":"a]"}}`:    "invalid",
-		`{"account":"x","settings":{"password":"typed1"}}`: "no_setting",
-		`{"account":"x","secret":"typed1"}`:                "secret",
-	} {
-		want(t, "cause for "+body, operator.try("POST /v1/accounts "+body).field("cause"), cause)
-	}
-	want(t, "version after refusals", s.Store.Policy().Version, version)
-	records := root.expect(200, "GET /v1/audit").body + root.expect(200, "GET /v1/policy/history").body + s.logs.String()
-	for text, wanted := range map[string]bool{first: false, second: false, "url-token": false, "old-secret": false, "typed1": false, "daily_quota:1,000": true, "account add crm": true} {
-		want(t, "the audit log, the history or the log has "+text, strings.Contains(records, text), wanted)
-	}
+		version := s.Store.Policy().Version
+		for body, cause := range map[string]string{
+			`{"account":"crm"}`:                                "account_exists",
+			`{"account":"a: b\n- c"}`:                          "invalid",
+			`{"account":"x","protocol":"sgip"}`:                "choice",
+			`{"account":"x","settings":{"dry_run":"yes"}}`:     "choice",
+			`{"account":"x","settings":{"rate":"1,5"}}`:        "number",
+			`{"account":"x","settings":{"binds":"1.5"}}`:       "whole_number",
+			`{"account":"x","settings":{"bind.from":","}}`:     "empty_list",
+			`{"account":"x","settings":{"bind.from":"a]"}}`:    "invalid",
+			`{"account":"x","settings":{"password":"typed1"}}`: "no_setting",
+			`{"account":"x","secret":"typed1"}`:                "secret",
+		} {
+			want(t, "cause for "+body, operator.try("POST /v1/accounts "+body).field("cause"), cause)
+		}
+		want(t, "version after refusals", s.Store.Policy().Version, version)
+		records := root.expect(200, "GET /v1/audit").body + root.expect(200, "GET /v1/policy/history").body + s.logs.String()
+		for text, wanted := range map[string]bool{first: false, second: false, "url-token": false, "old-secret": false, "typed1": false, "daily_quota:1,000": true, "account add crm": true} {
+			want(t, "the audit log, the history or the log has "+text, strings.Contains(records, text), wanted)
+		}
+	})
 }
 
 func TestEditedDocumentIsCheckedLikeAWholeOne(t *testing.T) {
-	t.Parallel()
-	s := startSystem(t)
-	root := rootOf(s)
-	root.add("a", "admin", true)
-	operator := userAt(t, s.HTTPAddr.String()).as(root.add("o", "operate", true))
-	edit := func(old, next string) string {
-		document := strings.Replace(string(s.opts.Policy), old, next, 1)
-		return fmt.Sprintf(`POST /v1/policy/edit {"document":%q,"reason":"why","base":1}`, document)
-	}
-	operator.expect(403, edit("plain: true", "plain: false"))
-	fault := operator.expect(400, edit("daily_quota: 4", "daily_quota: [")).field("error")
-	want(t, "the line is named in "+fault, strings.HasPrefix(fault, "document:"), true)
-	operator.expect(200, edit("daily_quota: 4", "daily_quota: 5"))
-	want(t, "reason without a summary", newestReason(s), "edit: why")
+	inFakeTime(t, func(t *testing.T) {
+		s := startSystem(t)
+		root := rootOf(s)
+		root.add("a", "admin", true)
+		operator := userAt(t, s.HTTPAddr.String()).as(root.add("o", "operate", true))
+		edit := func(old, next string) string {
+			document := strings.Replace(string(s.opts.Policy), old, next, 1)
+			return fmt.Sprintf(`POST /v1/policy/edit {"document":%q,"reason":"why","base":1}`, document)
+		}
+		operator.expect(403, edit("plain: true", "plain: false"))
+		fault := operator.expect(400, edit("daily_quota: 4", "daily_quota: [")).field("error")
+		want(t, "the line is named in "+fault, strings.HasPrefix(fault, "document:"), true)
+		operator.expect(200, edit("daily_quota: 4", "daily_quota: 5"))
+		want(t, "reason without a summary", newestReason(s), "edit: why")
+	})
 }
 
 func TestEditsOnAllNodesAtOnceAreAllApplied(t *testing.T) {
-	t.Parallel()
-	f := startThree(t)
-	var editing sync.WaitGroup
-	for i, s := range f.nodes {
-		editing.Go(func() {
-			rootOf(s).expect(200, fmt.Sprintf(`POST /v1/accounts/%s/settings {"settings":{"binds":"77"}}`, []string{"test", "otp", "slow"}[i]))
-		})
-	}
-	editing.Wait()
-	want(t, "edits in force", strings.Count(rootOf(f.nodes[0]).expect(200, "GET /v1/policy").body, "binds: 77"), 3)
+	inFakeTime(t, func(t *testing.T) {
+		f := startThree(t)
+		var editing sync.WaitGroup
+		for i, s := range f.nodes {
+			editing.Go(func() {
+				rootOf(s).expect(200, fmt.Sprintf(`POST /v1/accounts/%s/settings {"settings":{"binds":"77"}}`, []string{"test", "otp", "slow"}[i]))
+			})
+		}
+		editing.Wait()
+		want(t, "edits in force", strings.Count(rootOf(f.nodes[0]).expect(200, "GET /v1/policy").body, "binds: 77"), 3)
+	})
 }
 
 func TestEditsLeaveATrialAndAnOldDocumentAlone(t *testing.T) {
-	t.Parallel()
-	s := startSystem(t)
-	const edit = `POST /v1/accounts {"account":"crm"}`
-	if _, err := s.Policies.Apply(t.Context(), trialRequest(s)); err != nil {
-		t.Fatal(err)
-	}
-	want(t, "cause", rootOf(s).expect(409, edit).field("cause"), "trial")
-	const clientEdit = `POST /v1/policy/edit {"document":"routes: [{name: main}]","summary":"edit"%s}`
-	want(t, "cause", rootOf(s).expect(409, fmt.Sprintf(clientEdit, `,"base":2`)).field("cause"), "trial")
-	rootOf(s).expect(400, fmt.Sprintf(clientEdit, ""))
-	octal := bytes.Replace(s.opts.Policy, []byte("daily_quota: 4"), []byte("daily_quota: 0200"), 1)
-	if err := s.PolicyFile.Commit(t.Context(), &store.PutPolicy{Base: 2, Doc: octal}); err != nil {
-		t.Fatal(err)
-	}
-	want(t, "cause", rootOf(s).expect(409, edit).field("cause"), "old_document")
+	inFakeTime(t, func(t *testing.T) {
+		s := startSystem(t)
+		const edit = `POST /v1/accounts {"account":"crm"}`
+		if _, err := s.Policies.Apply(t.Context(), trialRequest(s)); err != nil {
+			t.Fatal(err)
+		}
+		want(t, "cause", rootOf(s).expect(409, edit).field("cause"), "trial")
+		const clientEdit = `POST /v1/policy/edit {"document":"routes: [{name: main}]","summary":"edit"%s}`
+		want(t, "cause", rootOf(s).expect(409, fmt.Sprintf(clientEdit, `,"base":2`)).field("cause"), "trial")
+		rootOf(s).expect(400, fmt.Sprintf(clientEdit, ""))
+		octal := bytes.Replace(s.opts.Policy, []byte("daily_quota: 4"), []byte("daily_quota: 0200"), 1)
+		if err := s.PolicyFile.Commit(t.Context(), &store.PutPolicy{Base: 2, Doc: octal}); err != nil {
+			t.Fatal(err)
+		}
+		want(t, "cause", rootOf(s).expect(409, edit).field("cause"), "old_document")
+	})
 }
 
 func TestApprovedTemplateIsAdded(t *testing.T) {
-	t.Parallel()
-	s := startSystem(t, func(o *node.Options) {
-		o.Policy = bytes.Replace(o.Policy, []byte("plain: true"), []byte("plain: true, templates: [SMS_100000001, SMS_100000003]"), 1)
-		o.Policy = bytes.ReplaceAll(o.Policy, []byte("\n"), []byte(" # c\r\n"))
-		o.Node.Policy.Follow, o.Node.Policy.File = true, "/etc/policy.yaml"
+	inFakeTime(t, func(t *testing.T) {
+		s := startSystem(t, func(o *node.Options) {
+			o.Policy = bytes.Replace(o.Policy, []byte("plain: true"), []byte("plain: true, templates: [SMS_100000001, SMS_100000003]"), 1)
+			o.Policy = bytes.ReplaceAll(o.Policy, []byte("\n"), []byte(" # c\r\n"))
+			o.Node.Policy.Follow, o.Node.Policy.File = true, "/etc/policy.yaml"
+		})
+		s.eventually("the node has the catalog", func() bool { return len(decoded[adminapi.Catalogs](s, "/v1/catalog").Accounts) > 0 })
+		root := rootOf(s)
+		want(t, "cause", root.expect(404, `POST /v1/templates {"template":"SMS_9"}`).field("cause"), "no_template")
+		want(t, "cause", root.expect(400, `POST /v1/templates {"accounts":[`+strings.Repeat(`"a",`, 50)+`"a"]}`).field("cause"), "many_accounts")
+		patch := root.expect(200, `POST /v1/templates {"template":"SMS_100000002","accounts":[`+strings.Repeat(`"otp",`, 49)+`"otp"]}`).field("patch")
+		want(t, "lines for the followed file", fmt.Sprint(strings.Count(patch, "\n+ "), strings.Count(patch, "\n- "), strings.Contains(patch, "$argon2")), "5 2 true")
+		c := s.bind("otp", smpp.Transceiver)
+		c.receipt(c.mustSubmit(phone, "尊敬的张三，您的订单A1已发货，请注意查收。"))
+		want(t, "SMS", s.smsCount(phone), 1)
 	})
-	s.eventually("the node has the catalog", func() bool { return len(decoded[adminapi.Catalogs](s, "/v1/catalog").Accounts) > 0 })
-	root := rootOf(s)
-	want(t, "cause", root.expect(404, `POST /v1/templates {"template":"SMS_9"}`).field("cause"), "no_template")
-	want(t, "cause", root.expect(400, `POST /v1/templates {"accounts":[`+strings.Repeat(`"a",`, 50)+`"a"]}`).field("cause"), "many_accounts")
-	patch := root.expect(200, `POST /v1/templates {"template":"SMS_100000002","accounts":[`+strings.Repeat(`"otp",`, 49)+`"otp"]}`).field("patch")
-	want(t, "lines for the followed file", fmt.Sprint(strings.Count(patch, "\n+ "), strings.Count(patch, "\n- "), strings.Contains(patch, "$argon2")), "5 2 true")
-	c := s.bind("otp", smpp.Transceiver)
-	c.receipt(c.mustSubmit(phone, "尊敬的张三，您的订单A1已发货，请注意查收。"))
-	want(t, "SMS", s.smsCount(phone), 1)
 }
 
 func TestTestMessageIsSentOnceWithoutAReceipt(t *testing.T) {
-	t.Parallel()
-	s := startSystem(t, newHookReceiver(t).option)
-	root := rootOf(s)
-	test := func(account, ref string) string {
-		return fmt.Sprintf(`POST /v1/accounts/%s/test {"phone":%q,"template":"SMS_100000003","params":{"content":"private"},"ref":%q}`, account, phone, ref)
-	}
-	id := root.expect(200, test("test", "1")).field("id")
-	want(t, "id of the repeated test", root.expect(200, test("test", "1")).field("id"), id)
-	s.eventually("the test is delivered", func() bool { return root.try("GET /v1/messages/"+id).field("progress") == "delivered" })
-	s.eventually("the journal shows the ref of a test", func() bool { return ref.IsTest(root.try("GET /v1/messages/" + id).field("ref")) })
-	root.expect(400, test("test", "139 1234 5678"), test("test", "a\nb"))
-	want(t, "SMS", s.smsCount(phone), 1)
-	want(t, "events for the webhook", store.OutboxSize(s.Store, "test"), 0)
+	inFakeTime(t, func(t *testing.T) {
+		s := startSystem(t, newHookReceiver(t).option)
+		root := rootOf(s)
+		test := func(account, ref string) string {
+			return fmt.Sprintf(`POST /v1/accounts/%s/test {"phone":%q,"template":"SMS_100000003","params":{"content":"private"},"ref":%q}`, account, phone, ref)
+		}
+		id := root.expect(200, test("test", "1")).field("id")
+		want(t, "id of the repeated test", root.expect(200, test("test", "1")).field("id"), id)
+		s.eventually("the test is delivered", func() bool { return root.try("GET /v1/messages/"+id).field("progress") == "delivered" })
+		s.eventually("the journal shows the ref of a test", func() bool { return ref.IsTest(root.try("GET /v1/messages/" + id).field("ref")) })
+		root.expect(400, test("test", "139 1234 5678"), test("test", "a\nb"))
+		want(t, "SMS", s.smsCount(phone), 1)
+		want(t, "events for the webhook", store.OutboxSize(s.Store, "test"), 0)
 
-	root.expect(200, test("quota", "1"), test("quota", "2"), test("quota", "3"), test("quota", "4"))
-	want(t, "refusal", strings.Contains(root.expect(409, test("quota", "5")).field("error"), "daily_quota"), true)
-	audit := root.expect(200, "GET /v1/audit").body
-	want(t, "the audit log has the test, masked", strings.Contains(audit, "id=test template=SMS_100000003 ref=1 phone=139****5678") && !strings.Contains(audit, phone), true)
+		root.expect(200, test("quota", "1"), test("quota", "2"), test("quota", "3"), test("quota", "4"))
+		want(t, "refusal", strings.Contains(root.expect(409, test("quota", "5")).field("error"), "daily_quota"), true)
+		audit := root.expect(200, "GET /v1/audit").body
+		want(t, "the audit log has the test, masked", strings.Contains(audit, "id=test template=SMS_100000003 ref=1 phone=139****5678") && !strings.Contains(audit, phone), true)
+	})
 }
 
 func TestBlocksOfAPhoneAreListedAndEnded(t *testing.T) {
-	t.Parallel()
-	s := startSystem(t, func(o *node.Options) {
-		o.Policy = bytes.Replace(o.Policy, []byte("system_id: test,"), []byte("system_id: test, dead_numbers: refuse,"), 1)
+	inFakeTime(t, func(t *testing.T) {
+		s := startSystem(t, func(o *node.Options) {
+			o.Policy = bytes.Replace(o.Policy, []byte("system_id: test,"), []byte("system_id: test, dead_numbers: refuse,"), 1)
+		})
+		s.sim.SetReportURL("")
+		s.failThirdTime(s.bind("test", smpp.Transceiver), phone)
+		s.importAll()
+		root := rootOf(s)
+		root.expect(200, fmt.Sprintf(`POST /v1/optouts {"account":"otp","add":[%q]}`, phone))
+		blocks := func(line string) string {
+			return strings.Join(regexp.MustCompile(`test|otp|opt_out|dead_number|error`).FindAllString(root.try(line).body, -1), " ")
+		}
+		s.eventually("both blocks are listed", func() bool {
+			return blocks(`POST /v1/phones/blocks {"same_phone":"0000000001"}`) == "test dead_number otp opt_out"
+		})
+		want(t, "blocks", blocks(`POST /v1/phones/unblock {"same_phone":"0000000001","account":"test","kind":"dead_number"}`), "otp opt_out")
+		want(t, "blocks", blocks(`POST /v1/phones/unblock {"phone":"+86 139 1234 5678","account":"otp","kind":"opt_out"}`), "")
 	})
-	s.sim.SetReportURL("")
-	s.failThirdTime(s.bind("test", smpp.Transceiver), phone)
-	s.importAll()
-	root := rootOf(s)
-	root.expect(200, fmt.Sprintf(`POST /v1/optouts {"account":"otp","add":[%q]}`, phone))
-	blocks := func(line string) string {
-		return strings.Join(regexp.MustCompile(`test|otp|opt_out|dead_number|error`).FindAllString(root.try(line).body, -1), " ")
-	}
-	s.eventually("both blocks are listed", func() bool {
-		return blocks(`POST /v1/phones/blocks {"same_phone":"0000000001"}`) == "test dead_number otp opt_out"
-	})
-	want(t, "blocks", blocks(`POST /v1/phones/unblock {"same_phone":"0000000001","account":"test","kind":"dead_number"}`), "otp opt_out")
-	want(t, "blocks", blocks(`POST /v1/phones/unblock {"phone":"+86 139 1234 5678","account":"otp","kind":"opt_out"}`), "")
 }

@@ -57,63 +57,66 @@ func holdVersion(o *node.Options) { o.Cluster.HoldVersion = true }
 
 // An old program fails on a key that it does not know, even if the key has its default value.
 func TestHeldVersionRefusesEveryNewKey(t *testing.T) {
-	t.Parallel()
-	s := startSystem(t, holdVersion)
-	plain, first := string(s.opts.Policy), uint64(1)
-	followed := configs.NodePolicy{File: filepath.Join(t.TempDir(), "policy.yaml"), Follow: true}
-	post := func(path string, req any) string {
-		body, _ := json.Marshal(req)
-		return rootOf(s).try("POST " + path + " " + string(body)).body
-	}
-	keys := newKeys(reflect.TypeFor[configs.Policy](), nil)
-	want(t, "some keys have the tag", len(keys) > 0, true)
-	for _, key := range keys {
-		doc := key.addTo(t, plain)
-		write(t, followed.File, doc)
-		for way, answer := range map[string]string{
-			"apply": post("/v1/policy", adminapi.PolicyRequest{Document: doc}),
-			"trial": post("/v1/policy", adminapi.PolicyRequest{Document: doc, First: "test"}),
-			"edit":  post("/v1/policy/edit", adminapi.EditedDocument{Document: doc, Summary: "x", EditOptions: adminapi.EditOptions{Base: &first}}),
-			"file":  fmt.Sprint(s.PolicyFile.Reload(t.Context(), followed)),
-		} {
-			_, name, _ := strings.Cut(answer, "n1 holds a cluster version that does not know the key ")
-			if name, _, _ = strings.Cut(name, ":"); name == "id" || !strings.HasSuffix(strings.Join(key.path, "."), cmp.Or(name, "none")) {
-				t.Errorf("%s with %v: %s", way, key.path, answer)
+	inFakeTime(t, func(t *testing.T) {
+		s := startSystem(t, holdVersion)
+		plain, first := string(s.opts.Policy), uint64(1)
+		followed := configs.NodePolicy{File: filepath.Join(t.TempDir(), "policy.yaml"), Follow: true}
+		post := func(path string, req any) string {
+			body, _ := json.Marshal(req)
+			return rootOf(s).try("POST " + path + " " + string(body)).body
+		}
+		keys := newKeys(reflect.TypeFor[configs.Policy](), nil)
+		want(t, "some keys have the tag", len(keys) > 0, true)
+		for _, key := range keys {
+			doc := key.addTo(t, plain)
+			write(t, followed.File, doc)
+			for way, answer := range map[string]string{
+				"apply": post("/v1/policy", adminapi.PolicyRequest{Document: doc}),
+				"trial": post("/v1/policy", adminapi.PolicyRequest{Document: doc, First: "test"}),
+				"edit":  post("/v1/policy/edit", adminapi.EditedDocument{Document: doc, Summary: "x", EditOptions: adminapi.EditOptions{Base: &first}}),
+				"file":  fmt.Sprint(s.PolicyFile.Reload(t.Context(), followed)),
+			} {
+				_, name, _ := strings.Cut(answer, "n1 holds a cluster version that does not know the key ")
+				if name, _, _ = strings.Cut(name, ":"); name == "id" || !strings.HasSuffix(strings.Join(key.path, "."), cmp.Or(name, "none")) {
+					t.Errorf("%s with %v: %s", way, key.path, answer)
+				}
 			}
 		}
-	}
-	rootOf(s).expect(400, `POST /v1/accounts/test/settings {"settings":{"protocol":"smpp"}}`)
-	want(t, "policy version", s.Store.Policy().Version, first)
+		rootOf(s).expect(400, `POST /v1/accounts/test/settings {"settings":{"protocol":"smpp"}}`)
+		want(t, "policy version", s.Store.Policy().Version, first)
+	})
 }
 
 func TestKeysInForceBlockNoOtherChange(t *testing.T) {
-	t.Parallel()
-	var plain string
-	f := startThree(t, holdVersion, func(o *node.Options) {
-		plain = string(o.Policy)
-		o.Policy = []byte("dialects: []\n" + plain)
+	inFakeTime(t, func(t *testing.T) {
+		var plain string
+		f := startThree(t, holdVersion, func(o *node.Options) {
+			plain = string(o.Policy)
+			o.Policy = []byte("dialects: []\n" + plain)
+		})
+		s, _ := f.leader()
+		doc := string(s.Store.Policy().Doc)
+		// The accounts have another key of that name.
+		postPolicy(s, adminapi.PolicyRequest{Document: strings.Replace(doc, "binds: 5", "dialects: []", 1)}, http.StatusBadRequest)
+		f.nodes[(slices.Index(f.nodes, s)+1)%3].stop()
+		postPolicy(s, adminapi.PolicyRequest{Document: doc + "# applied\n"}, http.StatusOK)
+		reloadWith(s, doc+"# followed\n", true)
+		want(t, "policy version", s.Store.Policy().Version, uint64(3))
+		postPolicy(s, adminapi.PolicyRequest{Document: plain}, http.StatusOK)
+		_, body := postPolicy(s, adminapi.PolicyRequest{Version: 1}, http.StatusBadRequest)
+		want(t, "the refusal of a rollback names the key: "+body, strings.Contains(body, "does not know the key dialects"), true)
 	})
-	s, _ := f.leader()
-	doc := string(s.Store.Policy().Doc)
-	// The accounts have another key of that name.
-	postPolicy(s, adminapi.PolicyRequest{Document: strings.Replace(doc, "binds: 5", "dialects: []", 1)}, http.StatusBadRequest)
-	f.nodes[(slices.Index(f.nodes, s)+1)%3].stop()
-	postPolicy(s, adminapi.PolicyRequest{Document: doc + "# applied\n"}, http.StatusOK)
-	reloadWith(s, doc+"# followed\n", true)
-	want(t, "policy version", s.Store.Policy().Version, uint64(3))
-	postPolicy(s, adminapi.PolicyRequest{Document: plain}, http.StatusOK)
-	_, body := postPolicy(s, adminapi.PolicyRequest{Version: 1}, http.StatusBadRequest)
-	want(t, "the refusal of a rollback names the key: "+body, strings.Contains(body, "does not know the key dialects"), true)
 }
 
 func TestFollowedFileWaitsWhileTheVersionIsHeld(t *testing.T) {
-	t.Parallel()
-	s := startSystem(t, holdVersion, func(o *node.Options) { o.Node.Policy.Follow = true })
-	s.opts.Policy = append([]byte("currency: CNY\n"), s.opts.Policy...)
-	s.restart()
-	want(t, "policy version while it is held", s.Store.Policy().Version, uint64(1))
-	s.opts.Cluster.HoldVersion = false
-	s.restart()
-	want(t, "policy version afterwards", s.Store.Policy().Version, uint64(2))
-	s.eventually("the cluster version rises", func() bool { return s.Store.ClusterVersion() == store.Version })
+	inFakeTime(t, func(t *testing.T) {
+		s := startSystem(t, holdVersion, func(o *node.Options) { o.Node.Policy.Follow = true })
+		s.opts.Policy = append([]byte("currency: CNY\n"), s.opts.Policy...)
+		s.restart()
+		want(t, "policy version while it is held", s.Store.Policy().Version, uint64(1))
+		s.opts.Cluster.HoldVersion = false
+		s.restart()
+		want(t, "policy version afterwards", s.Store.Policy().Version, uint64(2))
+		s.eventually("the cluster version rises", func() bool { return s.Store.ClusterVersion() == store.Version })
+	})
 }

@@ -36,34 +36,35 @@ var mixAccounts = []string{"test", "otp", "slow", "quota"}
 func bindsKey(account string) string { return "accounts." + account + ".binds" }
 
 func TestNoChangeOfThePolicyIsLostSilently(t *testing.T) {
-	t.Parallel()
-	const seed, rounds = 55, 4
-	f := prepareThree(t)
-	f.nodes[0].opts.Node.Policy.Follow = true
-	f.start()
-	m := &policyMix{testCluster: f, random: rand.New(rand.NewPCG(seed, 0)), values: 100, followed: string(f.nodes[0].opts.Policy)}
-	m.copies = append(m.copies, m.current())
-	m.openForm()
-	ways := []func() mixResult{m.command, m.saveForm, m.applyFile, m.applyShownFile, m.rollBack, m.reload, m.restart, m.atOnce}
-	for range rounds {
-		for _, way := range m.random.Perm(len(ways)) {
-			before := policytext.Keys(m.current().Document)
-			result := ways[way]()
-			m.copies = append(m.copies, m.current())
-			saw, after := policytext.Keys(result.saw), policytext.Keys(m.current().Document)
-			for _, account := range mixAccounts {
-				key := bindsKey(account)
-				if account == result.account {
-					want(t, fmt.Sprintf("%s after way %d", key, way), after[key], fmt.Sprint(m.values))
-					continue
-				}
-				lost := after[key] != before[key] && saw[key] != before[key]
-				if lost && !strings.Contains(result.warnings, key) {
-					t.Fatalf("way %d changed %s from %q to %q; warnings: %s", way, key, before[key], after[key], result.warnings)
+	inFakeTime(t, func(t *testing.T) {
+		const seed, rounds = 55, 4
+		f := prepareThree(t)
+		f.nodes[0].opts.Node.Policy.Follow = true
+		f.start()
+		m := &policyMix{testCluster: f, random: rand.New(rand.NewPCG(seed, 0)), values: 100, followed: string(f.nodes[0].opts.Policy)}
+		m.copies = append(m.copies, m.current())
+		m.openForm()
+		ways := []func() mixResult{m.command, m.saveForm, m.applyFile, m.applyShownFile, m.rollBack, m.reload, m.restart, m.atOnce}
+		for range rounds {
+			for _, way := range m.random.Perm(len(ways)) {
+				before := policytext.Keys(m.current().Document)
+				result := ways[way]()
+				m.copies = append(m.copies, m.current())
+				saw, after := policytext.Keys(result.saw), policytext.Keys(m.current().Document)
+				for _, account := range mixAccounts {
+					key := bindsKey(account)
+					if account == result.account {
+						want(t, fmt.Sprintf("%s after way %d", key, way), after[key], fmt.Sprint(m.values))
+						continue
+					}
+					lost := after[key] != before[key] && saw[key] != before[key]
+					if lost && !strings.Contains(result.warnings, key) {
+						t.Fatalf("way %d changed %s from %q to %q; warnings: %s", way, key, before[key], after[key], result.warnings)
+					}
 				}
 			}
 		}
-	}
+	})
 }
 
 // current returns the policy in force, when all nodes have it.

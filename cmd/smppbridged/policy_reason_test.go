@@ -27,76 +27,79 @@ func undoWarnings(s *system) string {
 }
 
 func TestTypedReasonsStayAndDecideNothing(t *testing.T) {
-	t.Parallel()
-	s := startSystem(t)
-	root, chinese := rootOf(s), userAt(t, s.HTTPAddr.String()).with("Accept-Language", "zh")
-	check := func(stored, english, shown string) {
-		t.Helper()
-		want(t, "stored reason", s.Store.Policy().Reason, stored)
-		want(t, "the field reason", decoded[adminapi.PolicyHistory](s, "/v1/policy/history").Versions[0].Reason, english)
-		chinese.browse(200, "/policy").shows(shown)
-	}
+	inFakeTime(t, func(t *testing.T) {
+		s := startSystem(t)
+		root, chinese := rootOf(s), userAt(t, s.HTTPAddr.String()).with("Accept-Language", "zh")
+		check := func(stored, english, shown string) {
+			t.Helper()
+			want(t, "stored reason", s.Store.Policy().Reason, stored)
+			want(t, "the field reason", decoded[adminapi.PolicyHistory](s, "/v1/policy/history").Versions[0].Reason, english)
+			chinese.browse(200, "/policy").shows(shown)
+		}
 
-	postPolicy(s, adminapi.PolicyRequest{Document: withQuota(s, 5), Reason: commandLike}, http.StatusOK)
-	check(commandLike, commandLike, commandLike)
-	want(t, "a typed reason causes a warning", strings.Contains(undoWarnings(s), "undoes"), false)
+		postPolicy(s, adminapi.PolicyRequest{Document: withQuota(s, 5), Reason: commandLike}, http.StatusOK)
+		check(commandLike, commandLike, commandLike)
+		want(t, "a typed reason causes a warning", strings.Contains(undoWarnings(s), "undoes"), false)
 
-	root.expect(200, fmt.Sprintf(`POST /v1/policy/edit {"document":%q,"base":2,"summary":"account add x","reason":"why"}`, withQuota(s, 6)))
-	check("why", "account add x: why", "account add x：why")
-	want(t, "a client's summary causes a warning", strings.Contains(undoWarnings(s), "undoes"), false)
+		root.expect(200, fmt.Sprintf(`POST /v1/policy/edit {"document":%q,"base":2,"summary":"account add x","reason":"why"}`, withQuota(s, 6)))
+		check("why", "account add x: why", "account add x：why")
+		want(t, "a client's summary causes a warning", strings.Contains(undoWarnings(s), "undoes"), false)
 
-	root.expect(200, `POST /v1/accounts/quota/settings {"settings":{"daily_quota":"7"},"reason":"why"}`)
-	check("why", "account set quota daily_quota: why", "）：why")
-	want(t, "the warning names only the command", strings.Contains(undoWarnings(s), "(account set quota daily_quota): "), true)
+		root.expect(200, `POST /v1/accounts/quota/settings {"settings":{"daily_quota":"7"},"reason":"why"}`)
+		check("why", "account set quota daily_quota: why", "）：why")
+		want(t, "the warning names only the command", strings.Contains(undoWarnings(s), "(account set quota daily_quota): "), true)
 
-	postPolicy(s, adminapi.PolicyRequest{Version: 1}, http.StatusOK)
-	check("", "rollback to 1", "恢复为第 1 版")
+		postPolicy(s, adminapi.PolicyRequest{Version: 1}, http.StatusOK)
+		check("", "rollback to 1", "恢复为第 1 版")
 
-	req := trialRequest(s)
-	req.Reason = "rollback to 9"
-	postPolicy(s, req, http.StatusOK)
-	check("rollback to 9", "trial with test for 10m0s: rollback to 9", "试用 10m0s：rollback to 9")
+		req := trialRequest(s)
+		req.Reason = "rollback to 9"
+		postPolicy(s, req, http.StatusOK)
+		check("rollback to 9", "trial with test for 10m0s: rollback to 9", "试用 10m0s：rollback to 9")
 
-	root.expect(200, `POST /v1/brakes {"kind":"account","name":"test","reason":"account add is late"}`)
-	chinese.browse(200, "/audit?since=1h").shows(commandLike, "account add is late", "rollback to 9", "恢复为第 1 版")
+		root.expect(200, `POST /v1/brakes {"kind":"account","name":"test","reason":"account add is late"}`)
+		chinese.browse(200, "/audit?since=1h").shows(commandLike, "account add is late", "rollback to 9", "恢复为第 1 版")
 
-	for _, path := range []string{"/v1/policy", "/v1/policy/history"} {
-		_, body := s.admin(http.MethodGet, path)
-		want(t, path+" has the parts unasked", strings.Contains(body, `"command"`) || strings.Contains(body, "operator_reason"), false)
-	}
-	versions := decoded[adminapi.PolicyHistory](s, "/v1/policy/history?command=true").Versions
-	want(t, "command of the first version", versions[len(versions)-1].Command.Name, adminapi.CommandFile)
+		for _, path := range []string{"/v1/policy", "/v1/policy/history"} {
+			_, body := s.admin(http.MethodGet, path)
+			want(t, path+" has the parts unasked", strings.Contains(body, `"command"`) || strings.Contains(body, "operator_reason"), false)
+		}
+		versions := decoded[adminapi.PolicyHistory](s, "/v1/policy/history?command=true").Versions
+		want(t, "command of the first version", versions[len(versions)-1].Command.Name, adminapi.CommandFile)
+	})
 }
 
 func TestViewersSeeNoNumberInThePartsOfAReason(t *testing.T) {
-	t.Parallel()
-	s := startSystem(t)
-	rootOf(s).expect(200, fmt.Sprintf(`POST /v1/policy/edit {"document":%q,"base":1,"summary":"13800138001","reason":"13800138002"}`, withQuota(s, 5)))
-	h, err := s.Policies.History(access.WithCaller(t.Context(), access.Caller{Role: adminapi.View}), true)
-	want(t, "History error", err, nil)
-	v := h.Versions[0]
-	want(t, "reason and its parts", fmt.Sprint(v.Reason, v.Command.Args, v.OperatorReason), "138****8001: 138****8002[138****8001]138****8002")
+	inFakeTime(t, func(t *testing.T) {
+		s := startSystem(t)
+		rootOf(s).expect(200, fmt.Sprintf(`POST /v1/policy/edit {"document":%q,"base":1,"summary":"13800138001","reason":"13800138002"}`, withQuota(s, 5)))
+		h, err := s.Policies.History(access.WithCaller(t.Context(), access.Caller{Role: adminapi.View}), true)
+		want(t, "History error", err, nil)
+		v := h.Versions[0]
+		want(t, "reason and its parts", fmt.Sprint(v.Reason, v.Command.Args, v.OperatorReason), "138****8001: 138****8002[138****8001]138****8002")
+	})
 }
 
 func TestReasonsBeforeClusterVersion7AreJoined(t *testing.T) {
-	t.Parallel()
-	s := startSystem(t, func(o *node.Options) { o.Cluster.HoldVersion = true })
-	raise := func(version uint64) {
-		_, err := s.Cluster.Propose(t.Context(), &store.Raise{Version: version})
-		want(t, "Raise error", err, nil)
-		want(t, "Sync error", s.Cluster.Sync(t.Context()), nil)
-	}
-	raise(6)
-	postPolicy(s, trialRequest(s), http.StatusOK)
-	want(t, "the trial runs", runningTrial(s) != nil, true)
-	postPolicy(s, adminapi.PolicyRequest{Version: 1}, http.StatusOK)
-	rootOf(s).expect(200, `POST /v1/accounts/quota/settings {"settings":{"daily_quota":"7"},"reason":"why"}`)
-	want(t, "stored reason", s.Store.Policy().Reason, "account set quota daily_quota: why")
-	want(t, "a command is stored", s.Store.Policy().Command != nil, false)
+	inFakeTime(t, func(t *testing.T) {
+		s := startSystem(t, func(o *node.Options) { o.Cluster.HoldVersion = true })
+		raise := func(version uint64) {
+			_, err := s.Cluster.Propose(t.Context(), &store.Raise{Version: version})
+			want(t, "Raise error", err, nil)
+			want(t, "Sync error", s.Cluster.Sync(t.Context()), nil)
+		}
+		raise(6)
+		postPolicy(s, trialRequest(s), http.StatusOK)
+		want(t, "the trial runs", runningTrial(s) != nil, true)
+		postPolicy(s, adminapi.PolicyRequest{Version: 1}, http.StatusOK)
+		rootOf(s).expect(200, `POST /v1/accounts/quota/settings {"settings":{"daily_quota":"7"},"reason":"why"}`)
+		want(t, "stored reason", s.Store.Policy().Reason, "account set quota daily_quota: why")
+		want(t, "a command is stored", s.Store.Policy().Command != nil, false)
 
-	raise(7)
-	want(t, "the warning names only the command", strings.Contains(undoWarnings(s), "(account set quota daily_quota): "), true)
-	userAt(t, s.HTTPAddr.String()).with("Accept-Language", "zh").browse(200, "/policy").shows("修改账号 quota 的设置", "恢复为第 1 版")
+		raise(7)
+		want(t, "the warning names only the command", strings.Contains(undoWarnings(s), "(account set quota daily_quota): "), true)
+		userAt(t, s.HTTPAddr.String()).with("Accept-Language", "zh").browse(200, "/policy").shows("修改账号 quota 的设置", "恢复为第 1 版")
+	})
 }
 
 // newestReason returns the field "reason" of the version in force. It needs no login.

@@ -25,30 +25,31 @@ func (s *system) putPolicy(ctx context.Context, doc []byte) error {
 // the old account about the SMS. Resending could create a duplicate, so the node must send a
 // receipt with the state UNKNOWN. The next message uses the new account.
 func TestRouteMovedToAnotherAccount(t *testing.T) {
-	t.Parallel()
-	sim, addr := newSimulator(t)
-	other, otherAddr := newSimulator(t)
-	s := newSystem(t, sim, addr)
-	s.start()
-	s.endWithTest()
-	s.fault(
-		aliyunsim.Fault{Kind: aliyunsim.FaultDrop, Executed: true},
-		aliyunsim.Fault{Kind: aliyunsim.FaultReportWithhold},
-		aliyunsim.Fault{Kind: aliyunsim.FaultError500, Action: "QuerySendDetails"},
-	)
-	c := s.bind("test", smpp.Transceiver)
-	id := c.mustSubmit(phone, "private: once")
-	s.eventually("the message has the state \"uncertain\"", func() bool { return s.state(id) == store.StateUncertain })
-	at := func(addr string) []byte { return fmt.Appendf(nil, "endpoint: %q,", addr) }
-	moved := bytes.Replace(s.opts.Policy, at(addr), append(at(otherAddr), " account: another,"...), 1)
-	if err := s.putPolicy(t.Context(), moved); err != nil {
-		t.Fatal(err)
-	}
-	r := c.receipt(id)
-	want(t, "receipt state", r.State, smpp.StateUnknown)
-	want(t, "err field of the receipt", r.Err, "099")
-	next := c.mustSubmit(phone, "private: two")
-	s.eventually("the second message is sent", func() bool { return s.state(next) == store.StateSent })
-	want(t, "SMS sent by the old account", s.smsCount(phone), 1)
-	want(t, "SMS sent by the new account", len(other.Ledger()), 1)
+	inFakeTime(t, func(t *testing.T) {
+		sim, addr := newSimulator(t)
+		other, otherAddr := newSimulator(t)
+		s := newSystem(t, sim, addr)
+		s.start()
+		s.endWithTest()
+		s.fault(
+			aliyunsim.Fault{Kind: aliyunsim.FaultDrop, Executed: true},
+			aliyunsim.Fault{Kind: aliyunsim.FaultReportWithhold},
+			aliyunsim.Fault{Kind: aliyunsim.FaultError500, Action: "QuerySendDetails"},
+		)
+		c := s.bind("test", smpp.Transceiver)
+		id := c.mustSubmit(phone, "private: once")
+		s.eventually("the message has the state \"uncertain\"", func() bool { return s.state(id) == store.StateUncertain })
+		at := func(addr string) []byte { return fmt.Appendf(nil, "endpoint: %q,", addr) }
+		moved := bytes.Replace(s.opts.Policy, at(addr), append(at(otherAddr), " account: another,"...), 1)
+		if err := s.putPolicy(t.Context(), moved); err != nil {
+			t.Fatal(err)
+		}
+		r := c.receipt(id)
+		want(t, "receipt state", r.State, smpp.StateUnknown)
+		want(t, "err field of the receipt", r.Err, "099")
+		next := c.mustSubmit(phone, "private: two")
+		s.eventually("the second message is sent", func() bool { return s.state(next) == store.StateSent })
+		want(t, "SMS sent by the old account", s.smsCount(phone), 1)
+		want(t, "SMS sent by the new account", len(other.Ledger()), 1)
+	})
 }

@@ -57,112 +57,116 @@ func awaitTrialEnd(s *system, doc, reason string) {
 }
 
 func TestTrialIsUndoneByTheNextLeader(t *testing.T) {
-	t.Parallel()
-	f := startThree(t, quickTrials, withoutBatching)
-	leader, s := f.leader()
-	followers := slices.DeleteFunc(slices.Clone(f.nodes), func(n *system) bool { return n == leader })
-	postPolicy(s, trialRequest(s), http.StatusOK)
-	want(t, "document during the trial", string(s.Store.Policy().Doc), strings.Replace(string(s.opts.Policy), "binds: 5", "binds: 6", 1))
-	want(t, "SetFaults error", f.sim.SetFaults(aliyunsim.Faults{{Kind: aliyunsim.FaultBusiness, Code: "isv.MOBILE_NUMBER_ILLEGAL"}}), nil)
-	c := s.bind("test", smpp.Transceiver)
-	for range 7 {
-		c.receipt(c.mustSubmit(phone, "hello"))
-	}
-	for _, n := range followers {
-		n.bind("test", smpp.Transmitter).submit("1", "hello")
-		n.bind("quota", smpp.Transmitter).submit("1", "hello")
-	}
-	awaitTrialResults(leader, 9, 9)
+	inFakeTime(t, func(t *testing.T) {
+		f := startThree(t, quickTrials, withoutBatching)
+		leader, s := f.leader()
+		followers := slices.DeleteFunc(slices.Clone(f.nodes), func(n *system) bool { return n == leader })
+		postPolicy(s, trialRequest(s), http.StatusOK)
+		want(t, "document during the trial", string(s.Store.Policy().Doc), strings.Replace(string(s.opts.Policy), "binds: 5", "binds: 6", 1))
+		want(t, "SetFaults error", f.sim.SetFaults(aliyunsim.Faults{{Kind: aliyunsim.FaultBusiness, Code: "isv.MOBILE_NUMBER_ILLEGAL"}}), nil)
+		c := s.bind("test", smpp.Transceiver)
+		for range 7 {
+			c.receipt(c.mustSubmit(phone, "hello"))
+		}
+		for _, n := range followers {
+			n.bind("test", smpp.Transmitter).submit("1", "hello")
+			n.bind("quota", smpp.Transmitter).submit("1", "hello")
+		}
+		awaitTrialResults(leader, 9, 9)
 
-	leader.Cluster.Shutdown(t.Context()) // The leader stops without handing over leadership.
-	c.submit("1", "hello")
-	awaitTrialEnd(s, string(s.opts.Policy), "with test undone: 10 of 10 results are failures")
-	want(t, "the verdict names the stopped node", strings.HasSuffix(newestReason(s), "not counted on "+leader.opts.NodeID), true)
+		leader.Cluster.Shutdown(t.Context()) // The leader stops without handing over leadership.
+		c.submit("1", "hello")
+		awaitTrialEnd(s, string(s.opts.Policy), "with test undone: 10 of 10 results are failures")
+		want(t, "the verdict names the stopped node", strings.HasSuffix(newestReason(s), "not counted on "+leader.opts.NodeID), true)
+	})
 }
 
 func TestTrialPasses(t *testing.T) {
-	t.Parallel()
-	s := startSystem(t, quickTrials)
-	c := s.bind("test", smpp.Transceiver)
-	for _, age := range []time.Duration{25 * time.Hour, 23 * time.Hour} {
-		s.Refused.Add(refusal.Submit{Account: "test", At: s.Cluster.Now().Add(-age)})
-	}
-	c.receipt(c.mustSubmit(phone, "hello"))
-	other := s.bind("quota", smpp.Transceiver)
-	other.receipt(other.mustSubmit(phone, "hello"))
-	req := trialRequest(s)
-	postPolicy(s, req, http.StatusOK)
-	id := c.mustSubmit(phone, "hello", func(m *smpp.SubmitSM) { m.ScheduleDeliveryTime = "000000003000000R" })
-	s.bind("test", smpp.Transmitter).Send(&smpp.CancelSM{MessageID: id})
-	c.receipt(id)
-	for range 50 {
-		c.mustSubmit(phone, "hello")
-	}
-	awaitTrialResults(s, 50, 0)
-	want(t, "results before the trial", runningTrial(s).Usual, adminapi.TrialResults{Results: 2, Failures: 1})
+	inFakeTime(t, func(t *testing.T) {
+		s := startSystem(t, quickTrials)
+		c := s.bind("test", smpp.Transceiver)
+		for _, age := range []time.Duration{25 * time.Hour, 23 * time.Hour} {
+			s.Refused.Add(refusal.Submit{Account: "test", At: s.Cluster.Now().Add(-age)})
+		}
+		c.receipt(c.mustSubmit(phone, "hello"))
+		other := s.bind("quota", smpp.Transceiver)
+		other.receipt(other.mustSubmit(phone, "hello"))
+		req := trialRequest(s)
+		postPolicy(s, req, http.StatusOK)
+		id := c.mustSubmit(phone, "hello", func(m *smpp.SubmitSM) { m.ScheduleDeliveryTime = "000000003000000R" })
+		s.bind("test", smpp.Transmitter).Send(&smpp.CancelSM{MessageID: id})
+		c.receipt(id)
+		for range 50 {
+			c.mustSubmit(phone, "hello")
+		}
+		awaitTrialResults(s, 50, 0)
+		want(t, "results before the trial", runningTrial(s).Usual, adminapi.TrialResults{Results: 2, Failures: 1})
 
-	later := node.NewTrialMonitor(s.Node)
-	later.Now = func() time.Time { return s.Cluster.Now().Add(10 * time.Minute) }
-	var running sync.WaitGroup
-	running.Go(func() { later.Run(t.Context()) })
-	t.Cleanup(running.Wait)
-	awaitTrialEnd(s, req.Document, "with test passed: 0 of 50")
-	want(t, "metric of undone trials", testutil.ToFloat64(s.Policies.Trials.Metric()), 0.0)
-	postPolicy(s, adminapi.PolicyRequest{Version: 1, First: "test", For: "72h"}, http.StatusOK)
-	want(t, "reason of the second trial", newestReason(s), "trial with test for 72h0m0s: rollback to 1")
-	want(t, "results before the second trial", runningTrial(s).Usual, adminapi.TrialResults{Results: 52, Failures: 1})
+		later := node.NewTrialMonitor(s.Node)
+		later.Now = func() time.Time { return s.Cluster.Now().Add(10 * time.Minute) }
+		var running sync.WaitGroup
+		running.Go(func() { later.Run(t.Context()) })
+		t.Cleanup(running.Wait)
+		awaitTrialEnd(s, req.Document, "with test passed: 0 of 50")
+		want(t, "metric of undone trials", testutil.ToFloat64(s.Policies.Trials.Metric()), 0.0)
+		postPolicy(s, adminapi.PolicyRequest{Version: 1, First: "test", For: "72h"}, http.StatusOK)
+		want(t, "reason of the second trial", newestReason(s), "trial with test for 72h0m0s: rollback to 1")
+		want(t, "results before the second trial", runningTrial(s).Usual, adminapi.TrialResults{Results: 52, Failures: 1})
+	})
 }
 
 func TestTrialWithoutResultsIsUndone(t *testing.T) {
-	t.Parallel()
-	s := startSystem(t, quickTrials)
-	req := trialRequest(s)
-	req.For = "1s"
-	postPolicy(s, req, http.StatusOK)
-	awaitTrialEnd(s, string(s.opts.Policy), "undone: only 0 results")
-	want(t, "metric of undone trials", testutil.ToFloat64(s.Policies.Trials.Metric()), 1.0)
-	later := node.NewTrialMonitor(s.Node)
-	for hours, metric := range map[time.Duration]float64{23: 1, 24: 0} {
-		later.Now = func() time.Time { return store.FromMillis(s.Store.Policy().At).Add(hours * time.Hour) }
-		want(t, fmt.Sprint("metric after ", hours*time.Hour), testutil.ToFloat64(later.Metric()), metric)
-	}
-	userAt(t, s.HTTPAddr.String()).browse(200, "/policy").shows("Version 2 failed its trial")
-	_, body := postPolicy(s, adminapi.PolicyRequest{Version: 2}, http.StatusOK)
-	want(t, "warning about the trial in "+body, strings.Contains(body, "failed its trial"), true)
-	want(t, "metric of undone trials", testutil.ToFloat64(s.Policies.Trials.Metric()), 0.0)
+	inFakeTime(t, func(t *testing.T) {
+		s := startSystem(t, quickTrials)
+		req := trialRequest(s)
+		req.For = "1s"
+		postPolicy(s, req, http.StatusOK)
+		awaitTrialEnd(s, string(s.opts.Policy), "undone: only 0 results")
+		want(t, "metric of undone trials", testutil.ToFloat64(s.Policies.Trials.Metric()), 1.0)
+		later := node.NewTrialMonitor(s.Node)
+		for hours, metric := range map[time.Duration]float64{23: 1, 24: 0} {
+			later.Now = func() time.Time { return store.FromMillis(s.Store.Policy().At).Add(hours * time.Hour) }
+			want(t, fmt.Sprint("metric after ", hours*time.Hour), testutil.ToFloat64(later.Metric()), metric)
+		}
+		userAt(t, s.HTTPAddr.String()).browse(200, "/policy").shows("Version 2 failed its trial")
+		_, body := postPolicy(s, adminapi.PolicyRequest{Version: 2}, http.StatusOK)
+		want(t, "warning about the trial in "+body, strings.Contains(body, "failed its trial"), true)
+		want(t, "metric of undone trials", testutil.ToFloat64(s.Policies.Trials.Metric()), 0.0)
+	})
 }
 
 func TestTrialRequests(t *testing.T) {
-	t.Parallel()
-	s := startSystem(t)
-	req := trialRequest(s)
-	for reason, bad := range map[string]adminapi.PolicyRequest{
-		"only accounts": {First: "test", Document: strings.Replace(req.Document, "\nroutes:", "\n  - {code: SMS_9, class: notice, text: 您好}\nroutes:", 1)},
-		"from 1s":       {First: "test", For: "999ms", Document: req.Document},
-		"to 72h":        {First: "test", For: "72h1s", Document: req.Document},
-		"needs":         {For: "1h", Document: req.Document},
-	} {
-		_, body := postPolicy(s, bad, http.StatusBadRequest)
-		want(t, reason+" in "+body, strings.Contains(body, reason), true)
-	}
-	for range 2 { // The repeated request must change nothing.
-		done, _ := postPolicy(s, req, http.StatusOK)
-		want(t, "policy version", done.Version, uint64(2))
-	}
-	trial := runningTrial(s)
-	want(t, "default duration", trial.Until.Sub(trial.Since), 10*time.Minute)
-	s.bind("test", smpp.Transmitter).mustSubmit(phone, "hello")
-	s.stop()
-	want(t, "RemoveAll error", os.RemoveAll(s.opts.DataDir+"/journal"), nil)
-	s.start()
-	want(t, "fault of the counts", runningTrial(s).Incomplete, "this node's journal lacks a part of the trial")
-	req.First = "quota"
-	postPolicy(s, req, http.StatusConflict)
-	req = adminapi.PolicyRequest{Document: string(s.Store.Policy().Doc)}
-	_, body := postPolicy(s, req, http.StatusOK)
-	want(t, "this response contains the warning: "+body, strings.Contains(body, "ends the running trial"), true)
-	want(t, "the trial is still running after another policy change", runningTrial(s) != nil, false)
-	s.opts.Journal.Enabled = false
-	s.restart()
-	postPolicy(s, adminapi.PolicyRequest{Version: 1, First: "test"}, http.StatusConflict)
+	inFakeTime(t, func(t *testing.T) {
+		s := startSystem(t)
+		req := trialRequest(s)
+		for reason, bad := range map[string]adminapi.PolicyRequest{
+			"only accounts": {First: "test", Document: strings.Replace(req.Document, "\nroutes:", "\n  - {code: SMS_9, class: notice, text: 您好}\nroutes:", 1)},
+			"from 1s":       {First: "test", For: "999ms", Document: req.Document},
+			"to 72h":        {First: "test", For: "72h1s", Document: req.Document},
+			"needs":         {For: "1h", Document: req.Document},
+		} {
+			_, body := postPolicy(s, bad, http.StatusBadRequest)
+			want(t, reason+" in "+body, strings.Contains(body, reason), true)
+		}
+		for range 2 { // The repeated request must change nothing.
+			done, _ := postPolicy(s, req, http.StatusOK)
+			want(t, "policy version", done.Version, uint64(2))
+		}
+		trial := runningTrial(s)
+		want(t, "default duration", trial.Until.Sub(trial.Since), 10*time.Minute)
+		s.bind("test", smpp.Transmitter).mustSubmit(phone, "hello")
+		s.stop()
+		want(t, "RemoveAll error", os.RemoveAll(s.opts.DataDir+"/journal"), nil)
+		s.start()
+		want(t, "fault of the counts", runningTrial(s).Incomplete, "this node's journal lacks a part of the trial")
+		req.First = "quota"
+		postPolicy(s, req, http.StatusConflict)
+		req = adminapi.PolicyRequest{Document: string(s.Store.Policy().Doc)}
+		_, body := postPolicy(s, req, http.StatusOK)
+		want(t, "this response contains the warning: "+body, strings.Contains(body, "ends the running trial"), true)
+		want(t, "the trial is still running after another policy change", runningTrial(s) != nil, false)
+		s.opts.Journal.Enabled = false
+		s.restart()
+		postPolicy(s, adminapi.PolicyRequest{Version: 1, First: "test"}, http.StatusConflict)
+	})
 }

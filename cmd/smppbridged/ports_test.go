@@ -2,7 +2,6 @@ package main
 
 import (
 	"errors"
-	"net"
 	"net/http"
 	"os"
 	"syscall"
@@ -14,7 +13,7 @@ import (
 // A node with an unusable port or certificate fails at startup, before it can join a cluster.
 func TestNodeThatCannotServeIsNeverJoined(t *testing.T) {
 	t.Parallel()
-	busy, err := net.Listen("tcp", "127.0.0.1:0")
+	busy, err := listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -44,11 +43,11 @@ func TestWaitingNodeHoldsItsPortAndRefusesConnections(t *testing.T) {
 	s := f.nodes[1]
 	started := s.startLater()
 	s.eventually("the node has opened its cluster port", func() bool { code, _ := s.ask(http.MethodGet, "/v1/cluster", ""); return code == http.StatusOK })
-	if l, err := net.Listen("tcp", s.opts.SMPP.Listen); err == nil {
+	if l, err := listen("tcp", s.opts.SMPP.Listen); err == nil {
 		l.Close()
 		t.Error("the test was able to listen on the SMPP port, which the node should have reserved")
 	}
-	if c, err := net.Dial("tcp", s.opts.SMPP.Listen); err == nil {
+	if c, err := dial("tcp", s.opts.SMPP.Listen); err == nil {
 		c.Close()
 		t.Error("the node accepted an SMPP connection before it joined the cluster")
 	}

@@ -22,21 +22,22 @@ func awaitProblem(s *system, name, object string) {
 }
 
 func TestProblemsOfOtherNodesAndWithoutMajority(t *testing.T) {
-	t.Parallel()
-	f := startThree(t)
-	s, c := f.nodes[0], f.nodes[1].bind("otp", smpp.Transmitter)
-	c.submit(phone, "no template fits this text")
-	awaitProblem(s, "TextsUnmatched", "otp")
+	inFakeTime(t, func(t *testing.T) {
+		f := startThree(t)
+		s, c := f.nodes[0], f.nodes[1].bind("otp", smpp.Transmitter)
+		c.submit(phone, "no template fits this text")
+		awaitProblem(s, "TextsUnmatched", "otp")
 
-	f.nodes[1].stop()
-	f.nodes[2].stop()
-	awaitProblem(s, "NodeDown", "n2")
-	awaitProblem(s, "NodeDown", "n3")
-	awaitProblem(s, "NoLeader", "")
-	viewer := userAt(t, s.HTTPAddr.String())
-	viewer.browse(200, "/nodes").shows("1 of 3 nodes runs", "Node n3 does not answer", "reaches no majority", `<b class="bad">`)
-	viewer.with("Accept-Language", "zh").browse(200, "/nodes").shows("节点 n3 无响应")
-	viewer.browse(200, "/routes").shows("no leader answers")
+		f.nodes[1].stop()
+		f.nodes[2].stop()
+		awaitProblem(s, "NodeDown", "n2")
+		awaitProblem(s, "NodeDown", "n3")
+		awaitProblem(s, "NoLeader", "")
+		viewer := userAt(t, s.HTTPAddr.String())
+		viewer.browse(200, "/nodes").shows("1 of 3 nodes runs", "Node n3 does not answer", "reaches no majority", `<b class="bad">`)
+		viewer.with("Accept-Language", "zh").browse(200, "/nodes").shows("节点 n3 无响应")
+		viewer.browse(200, "/routes").shows("no leader answers")
+	})
 }
 
 // sevenHoursLater wraps a cluster node and adds seven hours to the node's clock. A test uses
@@ -49,31 +50,33 @@ func (c sevenHoursLater) Now() time.Time { return c.Node.Now().Add(7 * time.Hour
 func (sevenHoursLater) Answer(string, func(context.Context, string, []byte) ([]byte, error)) {}
 
 func TestProblemsNameTheAccountWhoseReceiptsWait(t *testing.T) {
-	t.Parallel()
-	s := startSystem(t)
-	s.bind("test", smpp.Transmitter).mustSubmit(phone, "hello")
-	later := problems.New(problems.Options{Cluster: sevenHoursLater{s.Cluster}, Store: s.Store, Metrics: s.Registry, Pauses: s.Bridge.Brakes, Policy: s.PolicyInUse.Load})
-	s.eventually("the old receipt is listed as a problem", func() bool {
-		list, err := later.List(t.Context())
-		return err == nil && listsProblem(list, "ReceiptsWait", "test")
+	inFakeTime(t, func(t *testing.T) {
+		s := startSystem(t)
+		s.bind("test", smpp.Transmitter).mustSubmit(phone, "hello")
+		later := problems.New(problems.Options{Cluster: sevenHoursLater{s.Cluster}, Store: s.Store, Metrics: s.Registry, Pauses: s.Bridge.Brakes, Policy: s.PolicyInUse.Load})
+		s.eventually("the old receipt is listed as a problem", func() bool {
+			list, err := later.List(t.Context())
+			return err == nil && listsProblem(list, "ReceiptsWait", "test")
+		})
+		if listsProblem(decoded[adminapi.Problems](s, "/v1/problems"), "ReceiptsWait", "test") {
+			t.Error("a new receipt is listed as a problem")
+		}
 	})
-	if listsProblem(decoded[adminapi.Problems](s, "/v1/problems"), "ReceiptsWait", "test") {
-		t.Error("a new receipt is listed as a problem")
-	}
 }
 
 func TestRoutesPagePausesAndResumes(t *testing.T) {
-	t.Parallel()
-	s := startSystem(t)
-	s.eventually("the leader is ready to send", func() bool { _, ok := s.Bridge.Routes(); return ok })
-	viewer, operator := s.addStaff()
-	viewer.browse(200, "/routes").shows("The only route works", "disabled")
-	operator.browse(200, "/routes").submit(303, "Pause sim").leadsTo("/routes")
-	operator.browse(200, "/routes").shows("Usable routes: 0 of 1", "Route sim is paused", "Resume sim")
-	viewer.with("Accept-Language", "zh").browse(200, "/routes").shows("通道 sim 已暂停")
-	viewer.browse(200, "/").shows("Route sim is paused", "</svg>paused</span>")
-	operator.browse(200, "/routes").submit(303, "Resume sim")
-	operator.browse(200, "/routes?name=SI").shows("The only route works", "Pause sim")
-	viewer.browse(200, "/routes?name=%22%3E%3Cb%3E").shows("No route found", "&#34;&gt;&lt;b&gt;")
-	viewer.browse(200, "/routes?name=%22%3E%3Cb%3E").shows("&#34;&gt;&lt;b&gt;")
+	inFakeTime(t, func(t *testing.T) {
+		s := startSystem(t)
+		s.eventually("the leader is ready to send", func() bool { _, ok := s.Bridge.Routes(); return ok })
+		viewer, operator := s.addStaff()
+		viewer.browse(200, "/routes").shows("The only route works", "disabled")
+		operator.browse(200, "/routes").submit(303, "Pause sim").leadsTo("/routes")
+		operator.browse(200, "/routes").shows("Usable routes: 0 of 1", "Route sim is paused", "Resume sim")
+		viewer.with("Accept-Language", "zh").browse(200, "/routes").shows("通道 sim 已暂停")
+		viewer.browse(200, "/").shows("Route sim is paused", "</svg>paused</span>")
+		operator.browse(200, "/routes").submit(303, "Resume sim")
+		operator.browse(200, "/routes?name=SI").shows("The only route works", "Pause sim")
+		viewer.browse(200, "/routes?name=%22%3E%3Cb%3E").shows("No route found", "&#34;&gt;&lt;b&gt;")
+		viewer.browse(200, "/routes?name=%22%3E%3Cb%3E").shows("&#34;&gt;&lt;b&gt;")
+	})
 }

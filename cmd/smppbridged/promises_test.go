@@ -10,7 +10,6 @@ import (
 	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/configs"
 	"smppbridge/smpp"
-	"smppbridge/smpp/smpptest"
 	"smppbridge/store"
 )
 
@@ -32,33 +31,33 @@ func want(t *testing.T, what string, got, want any) {
 // In the normal case, a submit becomes an SMS, and the receipt has the message_id from the
 // submit_sm_resp.
 func TestReceiptSpellsTheSameID(t *testing.T) {
-	t.Parallel()
-	s := startSystem(t)
-	c := s.bind("test", smpp.Transceiver)
-	for _, text := range []string{"private hello @{}", "Grüße, private €", "您的验证码在哪里？"} {
-		id := c.mustSubmit("+86 139-1234-5678", text)
-		r := c.receipt(id)
-		want(t, "receipt state", r.State, smpp.StateDelivered)
-		tlv, _ := r.pdu.TLVs.Get(smpp.TagReceiptedMessageID)
-		want(t, "receipted_message_id", strings.TrimRight(tlv, "\x00"), id)
-		state, _ := r.pdu.TLVs.Get(smpp.TagMessageState)
-		want(t, "message_state", state, "\x02")
-		want(t, "esm_class", r.pdu.ESMClass, smpp.ESMClassReceipt)
-		// The receipt has the submitted addresses, with source and destination swapped.
-		want(t, "source_addr", r.pdu.SourceAddr, "+86 139-1234-5678")
-		want(t, "source_addr_ton", r.pdu.SourceAddrTON, byte(1))
-		want(t, "destination_addr", r.pdu.DestinationAddr, "10690000")
-		want(t, "dest_addr_ton", r.pdu.DestAddrTON, byte(3))
-	}
-	want(t, "SMS sent", s.smsCount(phone), 3)
+	inFakeTime(t, func(t *testing.T) {
+		s := startSystem(t)
+		c := s.bind("test", smpp.Transceiver)
+		for _, text := range []string{"private hello @{}", "Grüße, private €", "您的验证码在哪里？"} {
+			id := c.mustSubmit("+86 139-1234-5678", text)
+			r := c.receipt(id)
+			want(t, "receipt state", r.State, smpp.StateDelivered)
+			tlv, _ := r.pdu.TLVs.Get(smpp.TagReceiptedMessageID)
+			want(t, "receipted_message_id", strings.TrimRight(tlv, "\x00"), id)
+			state, _ := r.pdu.TLVs.Get(smpp.TagMessageState)
+			want(t, "message_state", state, "\x02")
+			want(t, "esm_class", r.pdu.ESMClass, smpp.ESMClassReceipt)
+			// The receipt has the submitted addresses, with source and destination swapped.
+			want(t, "source_addr", r.pdu.SourceAddr, "+86 139-1234-5678")
+			want(t, "source_addr_ton", r.pdu.SourceAddrTON, byte(1))
+			want(t, "destination_addr", r.pdu.DestinationAddr, "10690000")
+			want(t, "dest_addr_ton", r.pdu.DestAddrTON, byte(3))
+		}
+		want(t, "SMS sent", s.smsCount(phone), 3)
+	})
 }
 
 // The provider sends the SMS, but the API response is lost. The node must not resend the
 // message. It learns the result from a delivery report, or by querying the provider.
 func TestAnswerLostIsOneSMS(t *testing.T) {
-	t.Parallel()
 	for _, withheld := range []bool{false, true} {
-		t.Run(fmt.Sprintf("report withheld %v", withheld), func(t *testing.T) {
+		runInFakeTime(t, fmt.Sprintf("report withheld %v", withheld), func(t *testing.T) {
 			s := startSystem(t)
 			faults := []aliyunsim.Fault{{Kind: aliyunsim.FaultDrop, Executed: true}}
 			if withheld {
@@ -76,91 +75,96 @@ func TestAnswerLostIsOneSMS(t *testing.T) {
 // If an API call for a one-time code has an unknown outcome, the node does not resend the
 // message. The ESME gets an UNKNOWN receipt.
 func TestUncertainCodeIsReported(t *testing.T) {
-	t.Parallel()
-	s := startSystem(t)
-	s.fault(aliyunsim.Fault{Kind: aliyunsim.FaultDrop})
-	c := s.bind("otp", smpp.Transceiver)
-	id := c.mustSubmit(phone, "您的验证码是471153，5分钟内有效，请勿泄露。")
-	r := c.receipt(id)
-	want(t, "receipt state", r.State, smpp.StateUnknown)
-	want(t, "err field of the receipt", r.Err, "099")
-	w, err := s.Bridge.Where(t.Context(), id)
-	if err != nil {
-		t.Fatal(err)
-	}
-	want(t, "attempts", w.Tries, 1)
-	want(t, "SMS sent", s.smsCount(phone), 0)
+	inFakeTime(t, func(t *testing.T) {
+		s := startSystem(t)
+		s.fault(aliyunsim.Fault{Kind: aliyunsim.FaultDrop})
+		c := s.bind("otp", smpp.Transceiver)
+		id := c.mustSubmit(phone, "您的验证码是471153，5分钟内有效，请勿泄露。")
+		r := c.receipt(id)
+		want(t, "receipt state", r.State, smpp.StateUnknown)
+		want(t, "err field of the receipt", r.Err, "099")
+		w, err := s.Bridge.Where(t.Context(), id)
+		if err != nil {
+			t.Fatal(err)
+		}
+		want(t, "attempts", w.Tries, 1)
+		want(t, "SMS sent", s.smsCount(phone), 0)
+	})
 }
 
 // The node retries a failed API call when it is sure that no SMS was sent. This also applies to
 // one-time codes.
 func TestSureFailuresAreRetried(t *testing.T) {
-	t.Parallel()
-	s := startSystem(t)
-	s.fault(aliyunsim.Fault{Kind: aliyunsim.FaultThrottle, Count: 2})
-	c := s.bind("otp", smpp.Transceiver)
-	id := c.mustSubmit(phone, "您的验证码是471153，5分钟内有效，请勿泄露。")
-	want(t, "receipt state", c.receipt(id).State, smpp.StateDelivered)
-	want(t, "SMS sent", s.smsCount(phone), 1)
+	inFakeTime(t, func(t *testing.T) {
+		s := startSystem(t)
+		s.fault(aliyunsim.Fault{Kind: aliyunsim.FaultThrottle, Count: 2})
+		c := s.bind("otp", smpp.Transceiver)
+		id := c.mustSubmit(phone, "您的验证码是471153，5分钟内有效，请勿泄露。")
+		want(t, "receipt state", c.receipt(id).State, smpp.StateDelivered)
+		want(t, "SMS sent", s.smsCount(phone), 1)
+	})
 }
 
 // The node keeps a receipt until a receiver binds, even across a restart. Any receiver of the
 // account can get the receipt.
 func TestReceiptWaitsForTheESME(t *testing.T) {
-	t.Parallel()
-	s := startSystem(t)
-	c := s.bind("test", smpp.Transmitter)
-	id := c.mustSubmit(phone, "private")
-	c.Close()
-	s.eventually("the receipt is queued", func() bool { return s.Store.Figures().Outbox == 1 })
-	s.restart()
-	r := s.bind("test", smpp.Receiver)
-	want(t, "receipt state", r.receipt(id).State, smpp.StateDelivered)
-	s.eventually("the outbox is empty", func() bool { return s.Store.Figures().Outbox == 0 })
+	inFakeTime(t, func(t *testing.T) {
+		s := startSystem(t)
+		c := s.bind("test", smpp.Transmitter)
+		id := c.mustSubmit(phone, "private")
+		c.Close()
+		s.eventually("the receipt is queued", func() bool { return s.Store.Figures().Outbox == 1 })
+		s.restart()
+		r := s.bind("test", smpp.Receiver)
+		want(t, "receipt state", r.receipt(id).State, smpp.StateDelivered)
+		s.eventually("the outbox is empty", func() bool { return s.Store.Figures().Outbox == 0 })
+	})
 }
 
 // A receipt counts as delivered only after the ESME has acknowledged it.
 func TestUnansweredReceiptIsDeliveredAgain(t *testing.T) {
-	t.Parallel()
-	s := startSystem(t)
-	c := s.bind("test", smpp.Transceiver)
-	id := c.mustSubmit(phone, "private")
-	for {
-		if _, p := c.Next(); p.CommandID() == smpp.DeliverSMID {
-			break
+	inFakeTime(t, func(t *testing.T) {
+		s := startSystem(t)
+		c := s.bind("test", smpp.Transceiver)
+		id := c.mustSubmit(phone, "private")
+		for {
+			if _, p := c.Next(); p.CommandID() == smpp.DeliverSMID {
+				break
+			}
 		}
-	}
-	c.Close() // Disconnect without sending a deliver_sm_resp.
-	again := s.bind("test", smpp.Receiver)
-	want(t, "receipt state", again.receipt(id).State, smpp.StateDelivered)
+		c.Close() // Disconnect without sending a deliver_sm_resp.
+		again := s.bind("test", smpp.Receiver)
+		want(t, "receipt state", again.receipt(id).State, smpp.StateDelivered)
+	})
 }
 
 // A receipt is retried after a temporary error from the ESME, but not after a permanent one.
 func TestRefusedReceipt(t *testing.T) {
-	t.Parallel()
-	s := startSystem(t)
-	c := s.bind("test", smpp.Transceiver)
-	id := c.mustSubmit(phone, "private")
-	refuse := func(st smpp.Status) {
-		for {
-			if h, p := c.Next(); p.CommandID() == smpp.DeliverSMID {
-				c.Respond(h.Sequence, st, &smpp.DeliverSMResp{})
-				return
+	inFakeTime(t, func(t *testing.T) {
+		s := startSystem(t)
+		c := s.bind("test", smpp.Transceiver)
+		id := c.mustSubmit(phone, "private")
+		refuse := func(st smpp.Status) {
+			for {
+				if h, p := c.Next(); p.CommandID() == smpp.DeliverSMID {
+					c.Respond(h.Sequence, st, &smpp.DeliverSMResp{})
+					return
+				}
 			}
 		}
-	}
-	refuse(smpp.StatusMsgQFul)
-	want(t, "receipt state", c.receipt(id).State, smpp.StateDelivered) // The node has sent the receipt again.
-	second := c.mustSubmit(phone, "private")
-	refuse(smpp.StatusInvMsgLen)
-	s.eventually("the outbox is empty", func() bool { return s.Store.Figures().Outbox == 0 })
-	third := c.mustSubmit(phone, "private")
-	c.receipt(third)
-	for _, r := range c.receipts {
-		if r.MessageID == second {
-			t.Error("a permanently refused receipt was delivered again")
+		refuse(smpp.StatusMsgQFul)
+		want(t, "receipt state", c.receipt(id).State, smpp.StateDelivered) // The node has sent the receipt again.
+		second := c.mustSubmit(phone, "private")
+		refuse(smpp.StatusInvMsgLen)
+		s.eventually("the outbox is empty", func() bool { return s.Store.Figures().Outbox == 0 })
+		third := c.mustSubmit(phone, "private")
+		c.receipt(third)
+		for _, r := range c.receipts {
+			if r.MessageID == second {
+				t.Error("a permanently refused receipt was delivered again")
+			}
 		}
-	}
+	})
 }
 
 // A receipt must always follow its submit_sm_resp. In this test, the provider's delivery report
@@ -168,13 +172,12 @@ func TestRefusedReceipt(t *testing.T) {
 // id for the API call. The node must then keep the report until the API response identifies the
 // message.
 func TestReceiptAfterResponse(t *testing.T) {
-	t.Parallel()
 	for _, kinds := range [][]aliyunsim.FaultKind{
 		{aliyunsim.FaultReportEarly},
 		{aliyunsim.FaultReportEarly, aliyunsim.FaultReportNoOutID},
 		{aliyunsim.FaultReportDuplicate},
 	} {
-		t.Run(fmt.Sprint(kinds), func(t *testing.T) {
+		runInFakeTime(t, fmt.Sprint(kinds), func(t *testing.T) {
 			s := startSystem(t)
 			var faults []aliyunsim.Fault
 			for _, k := range kinds {
@@ -205,120 +208,125 @@ func TestReceiptAfterResponse(t *testing.T) {
 }
 
 func TestNothingAcceptedIsLostByARestart(t *testing.T) {
-	t.Parallel()
-	s := startSystem(t, func(o *node.Options) { o.Paused = true })
-	c := s.bind("test", smpp.Transceiver)
-	var ids []string
-	for range 20 {
-		ids = append(ids, c.mustSubmit(phone, "private"))
-	}
-	s.opts.Paused = false
-	s.restart()
-	c = s.bind("test", smpp.Receiver)
-	for _, id := range ids {
-		want(t, "receipt state", c.receipt(id).State, smpp.StateDelivered)
-	}
-	want(t, "SMS sent", s.smsCount(phone), 20)
+	inFakeTime(t, func(t *testing.T) {
+		s := startSystem(t, func(o *node.Options) { o.Paused = true })
+		c := s.bind("test", smpp.Transceiver)
+		var ids []string
+		for range 20 {
+			ids = append(ids, c.mustSubmit(phone, "private"))
+		}
+		s.opts.Paused = false
+		s.restart()
+		c = s.bind("test", smpp.Receiver)
+		for _, id := range ids {
+			want(t, "receipt state", c.receipt(id).State, smpp.StateDelivered)
+		}
+		want(t, "SMS sent", s.smsCount(phone), 20)
+	})
 }
 
 // A client may send a password or phone number as its system_id by mistake. The node must not
 // log such a system_id. The check is in endWithTest, which searches the log when the test ends.
 func TestSwappedCredentialsAreNotLogged(t *testing.T) {
-	t.Parallel()
-	s := startSystem(t)
-	for _, id := range []string{password, phone} {
-		c := smpptest.Dial(t, s.SMPPAddr.String())
-		want(t, "bind status", c.Bind(smpp.Transceiver, id, "test"), smpp.StatusInvSysID)
-		c.Close()
-	}
-	c := smpptest.Dial(t, s.SMPPAddr.String())
-	want(t, "bind status", c.Bind(smpp.Transceiver, "test", "wrong"), smpp.StatusInvPaswd)
-	s.eventually("the refusal is logged with its account", func() bool {
-		return strings.Contains(s.logs.String(), "account's bind refused")
+	inFakeTime(t, func(t *testing.T) {
+		s := startSystem(t)
+		for _, id := range []string{password, phone} {
+			c := dialESME(t, s.SMPPAddr.String())
+			want(t, "bind status", c.Bind(smpp.Transceiver, id, "test"), smpp.StatusInvSysID)
+			c.Close()
+		}
+		c := dialESME(t, s.SMPPAddr.String())
+		want(t, "bind status", c.Bind(smpp.Transceiver, "test", "wrong"), smpp.StatusInvPaswd)
+		s.eventually("the refusal is logged with its account", func() bool {
+			return strings.Contains(s.logs.String(), "account's bind refused")
+		})
 	})
 }
 
 // The store erases a message's text when the message reaches a final state.
 func TestTextIsErased(t *testing.T) {
-	t.Parallel()
-	s := startSystem(t)
-	c := s.bind("test", smpp.Transceiver)
-	id := c.mustSubmit(phone, "private")
-	c.receipt(id)
-	n, err := store.ParseNumber(id)
-	if err != nil {
-		t.Fatal(err)
-	}
-	m, st, err := s.Store.Lookup(n)
-	if err != nil {
-		t.Fatal(err)
-	}
-	want(t, "state", st.State, store.StateFinal)
-	want(t, "text", m.Text, "")
-	want(t, "params", m.Params, "")
+	inFakeTime(t, func(t *testing.T) {
+		s := startSystem(t)
+		c := s.bind("test", smpp.Transceiver)
+		id := c.mustSubmit(phone, "private")
+		c.receipt(id)
+		n, err := store.ParseNumber(id)
+		if err != nil {
+			t.Fatal(err)
+		}
+		m, st, err := s.Store.Lookup(n)
+		if err != nil {
+			t.Fatal(err)
+		}
+		want(t, "state", st.State, store.StateFinal)
+		want(t, "text", m.Text, "")
+		want(t, "params", m.Params, "")
+	})
 }
 
 // A stopping node answers the submits in flight and then unbinds its sessions.
 func TestDrain(t *testing.T) {
-	t.Parallel()
-	s := startSystem(t, func(o *node.Options) {
-		o.DrainTime = configs.Duration(waitTimeout)
-		o.Policy = []byte(strings.Replace(string(o.Policy), "system_id: test,", "system_id: test, ack: submitted, ack_within: 1m,", 1))
+	inFakeTime(t, func(t *testing.T) {
+		s := startSystem(t, func(o *node.Options) {
+			o.DrainTime = configs.Duration(waitTimeout)
+			o.Policy = []byte(strings.Replace(string(o.Policy), "system_id: test,", "system_id: test, ack: submitted, ack_within: 1m,", 1))
+		})
+		c, idle := s.bind("test", smpp.Transceiver), s.bind("otp", smpp.Transmitter)
+		s.Bridge.Pause() // The responses wait for the provider, so they stay in flight until Resume.
+		const n = 50
+		for i := range n {
+			c.Send(&smpp.SubmitSM{DestinationAddr: fmt.Sprintf("139%08d", i), ShortMessage: "private"})
+		}
+		accepted := map[string]bool{}
+		readUntil := func(last smpp.CommandID) smpp.Header {
+			for {
+				h, p := c.take()
+				if resp, ok := p.(*smpp.SubmitSMResp); ok && h.Status == smpp.StatusOK {
+					accepted[resp.MessageID] = true
+				}
+				if p.CommandID() == last {
+					return h
+				}
+			}
+		}
+		c.Send(&smpp.EnquireLink{}) // The enquire_link_resp proves that the node has read all submits.
+		readUntil(smpp.EnquireLinkRespID)
+		stopped := make(chan struct{})
+		go func() { defer close(stopped); s.stop() }()
+		unbind, _ := idle.Expect(smpp.UnbindID) // The drain has begun.
+		idle.Respond(unbind.Sequence, smpp.StatusOK, &smpp.UnbindResp{})
+		c.Send(&smpp.EnquireLink{})
+		readUntil(smpp.EnquireLinkRespID)
+		want(t, "responses before Resume", len(accepted), 0)
+		s.Bridge.Resume()
+		c.Respond(readUntil(smpp.UnbindID).Sequence, smpp.StatusOK, &smpp.UnbindResp{})
+		s.hangUp()
+		<-stopped
+		want(t, "distinct message_ids before the unbind", len(accepted), n)
+		s.start()
+		for id := range accepted {
+			if _, err := s.Bridge.Where(t.Context(), id); err != nil {
+				t.Errorf("look up the accepted message %s after the restart: %v", id, err)
+			}
+		}
+		want(t, "next message number", s.Store.Figures().NextNumber, store.Number(n+1))
+		if _, err := s.Bridge.Where(t.Context(), "00000fffff"); !errors.Is(err, store.ErrNotFound) {
+			t.Errorf("lookup of an unknown message: error = %v, want ErrNotFound", err)
+		}
 	})
-	c, idle := s.bind("test", smpp.Transceiver), s.bind("otp", smpp.Transmitter)
-	s.Bridge.Pause() // The responses wait for the provider, so they stay in flight until Resume.
-	const n = 50
-	for i := range n {
-		c.Send(&smpp.SubmitSM{DestinationAddr: fmt.Sprintf("139%08d", i), ShortMessage: "private"})
-	}
-	accepted := map[string]bool{}
-	readUntil := func(last smpp.CommandID) smpp.Header {
-		for {
-			h, p := c.take()
-			if resp, ok := p.(*smpp.SubmitSMResp); ok && h.Status == smpp.StatusOK {
-				accepted[resp.MessageID] = true
-			}
-			if p.CommandID() == last {
-				return h
-			}
-		}
-	}
-	c.Send(&smpp.EnquireLink{}) // The enquire_link_resp proves that the node has read all submits.
-	readUntil(smpp.EnquireLinkRespID)
-	stopped := make(chan struct{})
-	go func() { defer close(stopped); s.stop() }()
-	unbind, _ := idle.Expect(smpp.UnbindID) // The drain has begun.
-	idle.Respond(unbind.Sequence, smpp.StatusOK, &smpp.UnbindResp{})
-	c.Send(&smpp.EnquireLink{})
-	readUntil(smpp.EnquireLinkRespID)
-	want(t, "responses before Resume", len(accepted), 0)
-	s.Bridge.Resume()
-	c.Respond(readUntil(smpp.UnbindID).Sequence, smpp.StatusOK, &smpp.UnbindResp{})
-	s.hangUp()
-	<-stopped
-	want(t, "distinct message_ids before the unbind", len(accepted), n)
-	s.start()
-	for id := range accepted {
-		if _, err := s.Bridge.Where(t.Context(), id); err != nil {
-			t.Errorf("look up the accepted message %s after the restart: %v", id, err)
-		}
-	}
-	want(t, "next message number", s.Store.Figures().NextNumber, store.Number(n+1))
-	if _, err := s.Bridge.Where(t.Context(), "00000fffff"); !errors.Is(err, store.ErrNotFound) {
-		t.Errorf("lookup of an unknown message: error = %v, want ErrNotFound", err)
-	}
 }
 
 // The node labels each API call with an OutId, which the provider repeats in delivery reports.
 // A new data directory must produce a new series of OutIds. Otherwise old delivery reports
 // could match new messages. A restart with the same directory keeps the series.
 func TestNewDataHasItsOwnOutIDs(t *testing.T) {
-	t.Parallel()
-	s := startSystem(t)
-	before := s.Store.OutID(1)
-	s.restart()
-	want(t, "OutId after a restart", s.Store.OutID(1), before)
-	if other := startSystem(t).Store.OutID(1); other == before {
-		t.Errorf("two separate nodes have the same first OutId %s", other)
-	}
+	inFakeTime(t, func(t *testing.T) {
+		s := startSystem(t)
+		before := s.Store.OutID(1)
+		s.restart()
+		want(t, "OutId after a restart", s.Store.OutID(1), before)
+		if other := startSystem(t).Store.OutID(1); other == before {
+			t.Errorf("two separate nodes have the same first OutId %s", other)
+		}
+	})
 }

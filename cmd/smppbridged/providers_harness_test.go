@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"fmt"
-	"net"
 	"net/http"
 	"os/exec"
 	"path/filepath"
@@ -61,7 +60,7 @@ func simulateAliyun(t *testing.T, kind, callbackPath string) *simulatedProvider 
 	cfg := aliyunsim.DevConfig()
 	cfg.International = kind == configs.KindAliyunIntl
 	cfg.Reports = aliyunsim.ReportConfig{Delay: 20 * time.Millisecond, Retries: retryEvery(50*time.Millisecond, 1000)}
-	sim, err := aliyunsim.New(cfg)
+	sim, err := aliyunsim.New(onTestNetwork(cfg))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -107,7 +106,7 @@ func simulateTencent(t *testing.T) *simulatedProvider {
 // serveTencent runs the simulator until the returned function is called or the test ends.
 func serveTencent(t *testing.T, sim *tencentsim.Server) (addr string, stop func()) {
 	t.Helper()
-	ln, err := net.Listen("tcp", freeAddr(t))
+	ln, err := listen("tcp", freeAddr(t))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -135,14 +134,13 @@ type providersRig struct {
 // forEachProvider runs a subtest for each provider. The subtest must start the nodes itself.
 // The tested provider's route has priority 1. The argument otherRouteKeys holds YAML settings
 // for the other two routes.
-func forEachProvider(t *testing.T, otherRouteKeys string, test func(*testing.T, *providersRig)) {
+func forEachProvider(t *testing.T, run func(*testing.T, string, func(*testing.T)), otherRouteKeys string, test func(*testing.T, *providersRig)) {
 	kinds := []string{configs.KindDysmsapi, configs.KindAliyunIntl, configs.KindTencent}
 	if testing.Short() { // The other two also have their own tests under faults.
 		kinds = kinds[:1]
 	}
 	for _, kind := range kinds {
-		t.Run(kind, func(t *testing.T) {
-			t.Parallel()
+		run(t, kind, func(t *testing.T) {
 			test(t, prepareProviders(t, kind, otherRouteKeys))
 		})
 	}
@@ -192,13 +190,7 @@ func (r *providersRig) startWithLeaderProcess() *exec.Cmd {
 		first.join(s)
 		r.awaitStart(s, started)
 	}
-	first.eventually("the process is the leader", func() bool { // On a busy machine, another node may have been elected.
-		if first.clusterDoc().Leader == "n1" {
-			return true
-		}
-		first.ask(http.MethodPost, "/v1/cluster/transfer", `{"node":"n1"}`)
-		return false
-	})
+	r.nodes[1].moveLeadershipTo("n1")
 	return process
 }
 
@@ -238,8 +230,8 @@ func newTestCode(account string, index int) *testCode {
 	return &testCode{account: account, phone: fmt.Sprintf("139%08d", index)}
 }
 
-// submit submits c until it is accepted. On a busy machine, a submit can be refused during an
-// unplanned election.
+// submit submits c until it is accepted. After a leader is killed, the node refuses it until
+// the election ends.
 func (r *providersRig) submit(c *testCode) {
 	r.entry.eventually("the message is accepted", func() bool {
 		status, id := r.clients[c.account].submit(c.phone, tencentCodeText)

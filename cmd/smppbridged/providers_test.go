@@ -13,8 +13,7 @@ import (
 // The test runs once for each of three providers. The policy prefers the other two providers,
 // but they refuse all API calls. The provider under test must then deliver every one-time code.
 func TestEachProviderAloneWhileOthersRefuse(t *testing.T) {
-	t.Parallel()
-	forEachProvider(t, "priority: 0", func(t *testing.T, r *providersRig) {
+	forEachProvider(t, runInFakeTime, "priority: 0", func(t *testing.T, r *providersRig) {
 		r.start()
 		r.connect()
 		for _, p := range r.others {
@@ -30,8 +29,7 @@ func TestEachProviderAloneWhileOthersRefuse(t *testing.T) {
 // providers until their circuit breakers open. Those messages can get the final state UNKNOWN.
 // The third provider must deliver all other messages.
 func TestEachProviderAloneWhileOthersAreSilent(t *testing.T) {
-	t.Parallel()
-	forEachProvider(t, "priority: 0, timeout: 500ms", func(t *testing.T, r *providersRig) {
+	forEachProvider(t, runInFakeTime, "priority: 0, timeout: 500ms", func(t *testing.T, r *providersRig) {
 		r.start()
 		r.connect()
 		for _, p := range r.others {
@@ -118,7 +116,6 @@ func codesWithFaults(faults ...aliyunsim.Fault) (codes []*testCode, limited aliy
 }
 
 func TestEachProviderUnderFaults(t *testing.T) {
-	t.Parallel()
 	var faults aliyunsim.Faults
 	uncertain := []aliyunsim.FaultKind{"drop", "reset", "redirect", "error500", "html502", "empty503", "business", "truncated", "garbage"}
 	for _, kind := range uncertain {
@@ -127,7 +124,7 @@ func TestEachProviderUnderFaults(t *testing.T) {
 	for kind := range strings.FieldsSeq("latency hang slow_body report_duplicate report_late report_early report_no_out_id report_unlisted throttle") {
 		faults = append(faults, aliyunsim.Fault{Kind: aliyunsim.FaultKind(kind), DelayMS: 20})
 	}
-	forEachProvider(t, "priority: 2, timeout: 1m", func(t *testing.T, r *providersRig) {
+	forEachProvider(t, runInFakeTime, "priority: 2, timeout: 1m", func(t *testing.T, r *providersRig) {
 		r.start()
 		r.connect()
 		codes, limited := codesWithFaults(faults...)
@@ -157,7 +154,7 @@ func TestEachProviderUnderFaults(t *testing.T) {
 func TestEachProviderWhenTheLeaderIsKilled(t *testing.T) {
 	leaveToSimulation(t)
 	t.Parallel()
-	forEachProvider(t, "priority: 2, timeout: 1m", func(t *testing.T, r *providersRig) {
+	forEachProvider(t, runInRealTime, "priority: 2, timeout: 1m", func(t *testing.T, r *providersRig) {
 		leader := r.startWithLeaderProcess()
 		r.connect()
 		codes, faults := codesWithFaults(

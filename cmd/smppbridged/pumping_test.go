@@ -18,59 +18,61 @@ func TestPumpingAcrossLeaders(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs with LONG=1")
 	}
-	t.Parallel()
-	f := startThree(t, func(o *node.Options) {
-		o.Policy = bytes.Replace(o.Policy, []byte("system_id: test,"), []byte("system_id: test, pumping: pause, dry_run: true,"), 1)
-		o.Policy = bytes.Replace(o.Policy, []byte("phone_limit: false,"), []byte("phone_limit: false, numbers: international,"), 1)
-	})
-	_, s := f.leader()
-	s.eventually("the pumping detector has saved its start position", func() bool { return s.Store.RecordCount("pumping_position") == 1 })
-	c := s.bind("test", smpp.Transmitter)
-	for i := range 800 {
-		if i == 400 {
-			f.handOver()
+	inFakeTime(t, func(t *testing.T) {
+		f := startThree(t, func(o *node.Options) {
+			o.Policy = bytes.Replace(o.Policy, []byte("system_id: test,"), []byte("system_id: test, pumping: pause, dry_run: true,"), 1)
+			o.Policy = bytes.Replace(o.Policy, []byte("phone_limit: false,"), []byte("phone_limit: false, numbers: international,"), 1)
+		})
+		_, s := f.leader()
+		s.eventually("the pumping detector has saved its start position", func() bool { return s.Store.RecordCount("pumping_position") == 1 })
+		c := s.bind("test", smpp.Transmitter)
+		for i := range 800 {
+			if i == 400 {
+				f.handOver()
+			}
+			c.submit(fmt.Sprintf("+234803%03d0000", i), "hello")
 		}
-		c.submit(fmt.Sprintf("+234803%03d0000", i), "hello")
-	}
-	var pauses adminapi.Brakes
-	s.eventually("the prefix is paused", func() bool {
-		return s.requestJSON("GET", "/v1/brakes", "", &pauses) == 200 && len(pauses.Brakes) == 1
-	})
-	want(t, "name of the pause", pauses.Brakes[0].Name, "test:+234")
+		var pauses adminapi.Brakes
+		s.eventually("the prefix is paused", func() bool {
+			return s.requestJSON("GET", "/v1/brakes", "", &pauses) == 200 && len(pauses.Brakes) == 1
+		})
+		want(t, "name of the pause", pauses.Brakes[0].Name, "test:+234")
 
-	f.handOver()
-	s.hangUp()
-	s.restart()
-	c = s.bind("test", smpp.Transmitter)
-	status, _ := c.submit("+2348030000000", "hello")
-	want(t, "status of a submit to the paused prefix", status, smpp.StatusSubmitFail)
-	c.mustSubmit("+85251234567", "hello")
-	s.mustRequest("DELETE", "/v1/brakes/prefix/test:+234", "", 200, nil)
-	s.eventually("the new leader has recorded that the prefix was resumed", func() bool {
-		r, _ := s.Store.Record("pumping", "test")
-		return bytes.Contains(r.Value, []byte("trusted_until"))
+		f.handOver()
+		s.hangUp()
+		s.restart()
+		c = s.bind("test", smpp.Transmitter)
+		status, _ := c.submit("+2348030000000", "hello")
+		want(t, "status of a submit to the paused prefix", status, smpp.StatusSubmitFail)
+		c.mustSubmit("+85251234567", "hello")
+		s.mustRequest("DELETE", "/v1/brakes/prefix/test:+234", "", 200, nil)
+		s.eventually("the new leader has recorded that the prefix was resumed", func() bool {
+			r, _ := s.Store.Record("pumping", "test")
+			return bytes.Contains(r.Value, []byte("trusted_until"))
+		})
+		c.mustSubmit("+2348030000000", "hello")
+		s.mustRequest("DELETE", "/v1/brakes/prefix/test:+852?expect=soon", "", 400, nil)
+		s.mustRequest("DELETE", "/v1/brakes/prefix/test:+852?expect=48h", "", 200, nil)
 	})
-	c.mustSubmit("+2348030000000", "hello")
-	s.mustRequest("DELETE", "/v1/brakes/prefix/test:+852?expect=soon", "", 400, nil)
-	s.mustRequest("DELETE", "/v1/brakes/prefix/test:+852?expect=48h", "", 200, nil)
 }
 
 func TestConsoleResumesAPrefix(t *testing.T) {
-	t.Parallel()
-	s := startSystem(t)
-	c := userAt(t, s.HTTPAddr.String())
-	s.mustRequest("POST", "/v1/brakes", `{"kind":"prefix","name":"test:+234","reason":"too many"}`, 200, nil)
-	c.browse(200, "/accounts/test").shows("234 are paused", "too many", "Resume test:")
-	c.browse(200, "/accounts/otp").shows("!234 are paused")
-	c.browse(200, "/accounts/test").submit(303, "Resume test:").leadsTo("/accounts/test")
-	c.browse(200, "/accounts/test").shows("!234 are paused")
+	inFakeTime(t, func(t *testing.T) {
+		s := startSystem(t)
+		c := userAt(t, s.HTTPAddr.String())
+		s.mustRequest("POST", "/v1/brakes", `{"kind":"prefix","name":"test:+234","reason":"too many"}`, 200, nil)
+		c.browse(200, "/accounts/test").shows("234 are paused", "too many", "Resume test:")
+		c.browse(200, "/accounts/otp").shows("!234 are paused")
+		c.browse(200, "/accounts/test").submit(303, "Resume test:").leadsTo("/accounts/test")
+		c.browse(200, "/accounts/test").shows("!234 are paused")
 
-	// The role view sees only the start of a long prefix.
-	s.mustRequest("POST", "/v1/brakes", `{"kind":"prefix","name":"test:+861701234"}`, 200, nil)
-	viewer, operator := s.addStaff()
-	for _, path := range []string{"/v1/brakes", "/accounts/test"} {
-		viewer.browse(200, path).shows("86170****", "!861701234")
-		operator.browse(200, path).shows("861701234")
-	}
-	viewer.browse(200, "/v1/problems").shows("!861701234")
+		// The role view sees only the start of a long prefix.
+		s.mustRequest("POST", "/v1/brakes", `{"kind":"prefix","name":"test:+861701234"}`, 200, nil)
+		viewer, operator := s.addStaff()
+		for _, path := range []string{"/v1/brakes", "/accounts/test"} {
+			viewer.browse(200, path).shows("86170****", "!861701234")
+			operator.browse(200, path).shows("861701234")
+		}
+		viewer.browse(200, "/v1/problems").shows("!861701234")
+	})
 }

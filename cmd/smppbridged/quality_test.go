@@ -49,37 +49,38 @@ func TestQualityMovesTrafficAcrossLeaders(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs with LONG=1")
 	}
-	t.Parallel()
-	updates := make(chan time.Time)
-	f := startThree(t, withoutBatching, withRefusingRoute(t, updates))
-	leader, s := f.leader()
-	step := func(percent float64) {
-		updates <- time.Now().Add(5 * time.Minute)
-		s.eventually(fmt.Sprint("a share of ", percent, "% for the route \"poor\""), func() bool {
-			list, _ := quality.Decisions(s.Store)
-			return len(list) == 1 && list[0].Shares[0].Percent == percent
-		})
-	}
-	sendToPrefix(s, "139")
-	step(40)
-	early, _ := sendToPrefix(s, "138")
-	leader.stop()
-	for _, percent := range []float64{30, 20, 10, 2} {
-		step(percent)
-	}
-	_, mobile := sendToPrefix(s, "137")
-	_, unicom := sendToPrefix(s, "186")
-	if mobile > 10 || unicom < 20 {
-		t.Errorf("the route \"poor\" got %d messages for China Mobile and %d for China Unicom, want about 2 and 40", mobile, unicom)
-	}
-	browser := userAt(t, s.HTTPAddr.String())
-	browser.browse(200, "/routes").shows("98.0%", "delivers less")
+	inFakeTime(t, func(t *testing.T) {
+		updates := make(chan time.Time)
+		f := startThree(t, withoutBatching, withRefusingRoute(t, updates))
+		leader, s := f.leader()
+		step := func(percent float64) {
+			updates <- time.Now().Add(5 * time.Minute)
+			s.eventually(fmt.Sprint("a share of ", percent, "% for the route \"poor\""), func() bool {
+				list, _ := quality.Decisions(s.Store)
+				return len(list) == 1 && list[0].Shares[0].Percent == percent
+			})
+		}
+		sendToPrefix(s, "139")
+		step(40)
+		early, _ := sendToPrefix(s, "138")
+		leader.stop()
+		for _, percent := range []float64{30, 20, 10, 2} {
+			step(percent)
+		}
+		_, mobile := sendToPrefix(s, "137")
+		_, unicom := sendToPrefix(s, "186")
+		if mobile > 10 || unicom < 20 {
+			t.Errorf("the route \"poor\" got %d messages for China Mobile and %d for China Unicom, want about 2 and 40", mobile, unicom)
+		}
+		browser := userAt(t, s.HTTPAddr.String())
+		browser.browse(200, "/routes").shows("98.0%", "delivers less")
 
-	postPolicy(s, adminapi.PolicyRequest{Document: strings.Replace(string(s.opts.Policy), ", quality: prefer", "", 1)}, http.StatusOK)
-	s.eventually("/v1/routes no longer lists traffic shares", func() bool { return len(decoded[adminapi.Routes](s, "/v1/routes").Quality) == 0 })
-	choices := decoded[adminapi.Message](s, "/v1/messages/"+early+"?wait=true").Choices
-	if len(choices) != 1 || choices[0].Why != quality.ByShare || choices[0].Decision.Shares[0].Percent != 40 {
-		t.Errorf("the earlier message has the route choices %+v; want one choice, made while the route \"poor\" had a share of 40%%", choices)
-	}
-	browser.browse(200, "/messages/"+early).shows("was in the share of route", "40.0%", "!98.0%")
+		postPolicy(s, adminapi.PolicyRequest{Document: strings.Replace(string(s.opts.Policy), ", quality: prefer", "", 1)}, http.StatusOK)
+		s.eventually("/v1/routes no longer lists traffic shares", func() bool { return len(decoded[adminapi.Routes](s, "/v1/routes").Quality) == 0 })
+		choices := decoded[adminapi.Message](s, "/v1/messages/"+early+"?wait=true").Choices
+		if len(choices) != 1 || choices[0].Why != quality.ByShare || choices[0].Decision.Shares[0].Percent != 40 {
+			t.Errorf("the earlier message has the route choices %+v; want one choice, made while the route \"poor\" had a share of 40%%", choices)
+		}
+		browser.browse(200, "/messages/"+early).shows("was in the share of route", "40.0%", "!98.0%")
+	})
 }

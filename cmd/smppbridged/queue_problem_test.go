@@ -9,12 +9,13 @@ import (
 
 // The simulated account has no such queue.
 func TestFailingQueueIsAProblem(t *testing.T) {
-	t.Parallel()
-	sim, addr := newSimulator(t)
-	s := newSystem(t, sim, addr, func(o *node.Options) {
-		o.Policy = fmt.Appendf(o.Policy, "\nqueues: [{name: q, reports: Misnamed, endpoint: %q, token_endpoint: %[1]q, plain: true}]\n", addr)
+	inFakeTime(t, func(t *testing.T) {
+		sim, addr := newSimulator(t)
+		s := newSystem(t, sim, addr, func(o *node.Options) {
+			o.Policy = fmt.Appendf(o.Policy, "\nqueues: [{name: q, reports: Misnamed, endpoint: %q, token_endpoint: %[1]q, plain: true}]\n", addr)
+		})
+		s.start()
+		s.endWithTest()
+		s.awaitProblem("SmppbridgeQueueFails")
 	})
-	s.start()
-	s.endWithTest()
-	s.awaitProblem("SmppbridgeQueueFails")
 }

@@ -27,14 +27,15 @@ func newQueueSimulator(t *testing.T, faults ...aliyunsim.Fault) (*aliyunsim.Serv
 	cfg.Accounts[0].ReportQueue, cfg.Accounts[0].UpQueue = reportQueue, upQueue
 	cfg.Queues.Visibility = 3 * time.Second
 	cfg.Faults = faults
-	sim, err := aliyunsim.New(cfg)
+	sim, err := aliyunsim.New(onTestNetwork(cfg))
 	if err != nil {
 		t.Fatal(err)
 	}
 	return sim, serveSimulator(t, sim)
 }
 
-// readsQueues configures a node to read the queues of the simulator at addr.
+// readsQueues configures a node to read the queues of the simulator at addr. The reader uses
+// real sockets, so the test needs real time.
 func readsQueues(addr string) func(*node.Options) {
 	return func(o *node.Options) {
 		o.Policy = bytes.Replace(o.Policy, []byte("accounts:"), fmt.Appendf(nil,
@@ -72,6 +73,7 @@ func (c *client) readAll() {
 // The node turns delivery reports from the provider's queue into receipts. This includes
 // reports that arrived while the node was down. The node deletes all reports from the queue.
 func TestReceiptsFromTheQueue(t *testing.T) {
+	needsRealTime(t)
 	t.Parallel()
 	sim, addr := newQueueSimulator(t,
 		aliyunsim.Fault{Kind: aliyunsim.FaultReportDuplicate, Probability: 0.3},
@@ -100,6 +102,7 @@ func TestReceiptsFromTheQueue(t *testing.T) {
 // despite duplicates and restarts. Invalid messages and unknown destinations must not block the
 // queue.
 func TestIncomingFromTheQueue(t *testing.T) {
+	needsRealTime(t)
 	t.Parallel()
 	sim, addr := newQueueSimulator(t, aliyunsim.Fault{Kind: aliyunsim.FaultReset, Action: "BatchDeleteMessage", Probability: 0.3})
 	s := newSystem(t, sim, addr, readsQueues(addr), ownsNumbers, func(o *node.Options) {

@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 
 	"smppbridge/bridge/aliyun/aliyunsim"
@@ -114,7 +115,7 @@ func (m *queueCluster) testHandOver(t *testing.T) {
 	}
 	m.addMessages(10)
 	m.awaitDelivery()
-	m.handOver()
+	m.moveLeadership()
 	m.addMessages(10)
 	if err := m.sim.SetFaults(nil); err != nil {
 		t.Fatal(err)
@@ -127,7 +128,7 @@ func (m *queueCluster) testHandOver(t *testing.T) {
 func (m *queueCluster) testStop(t *testing.T) {
 	leader := m.awaitLeader()
 	for leader == m.home {
-		m.handOver()
+		m.moveLeadership()
 		leader = m.awaitLeader()
 	}
 	m.addMessages(10)
@@ -145,4 +146,10 @@ func (m *queueCluster) testStop(t *testing.T) {
 	if m.awaitLeader() == leader {
 		t.Errorf("the stopped node %s is still the leader", leader.opts.NodeID)
 	}
+}
+
+// moveLeadership is handOver for real time.
+func (m *queueCluster) moveLeadership() {
+	next := m.nodes[(slices.Index(m.nodes, m.awaitLeader())+1)%len(m.nodes)]
+	next.moveLeadershipTo(next.opts.NodeID)
 }

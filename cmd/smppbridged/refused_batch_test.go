@@ -16,10 +16,8 @@ import (
 // without waiting for resend_after. That setting is one hour here, so such a wait would make
 // the test time out. With -v, the test prints the elapsed time.
 func TestOneRefusedNumberInEveryHundred(t *testing.T) {
-	t.Parallel()
 	for _, c := range []struct{ sendsRest, pushes bool }{{false, true}, {false, false}, {true, true}, {true, false}} {
-		t.Run(fmt.Sprintf("%+v", c), func(t *testing.T) {
-			t.Parallel()
+		runInFakeTime(t, fmt.Sprintf("%+v", c), func(t *testing.T) {
 			s := startWithBlacklist(t, c.sendsRest)
 			if !c.pushes {
 				s.sim.SetReportURL("")
@@ -63,7 +61,7 @@ func startWithBlacklist(t *testing.T, sendsRest bool) *system {
 	cfg := aliyunsim.DevConfig()
 	cfg.Partial, cfg.Outcomes = sendsRest, map[string]aliyunsim.Outcome{"57": {Code: "isv.BLACK_KEY_CONTROL_LIMIT"}}
 	cfg.Reports.Retries = retryEvery(50*time.Millisecond, 1000)
-	sim, err := aliyunsim.New(cfg)
+	sim, err := aliyunsim.New(onTestNetwork(cfg))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -16,186 +16,194 @@ import (
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/smpp"
-	"smppbridge/smpp/smpptest"
 )
 
 func TestFileWithoutAVersionLineNamesWhatItUndoes(t *testing.T) {
-	t.Parallel()
-	s := startSystem(t)
-	warnings := func(doc string) string {
-		change, _ := postPolicy(s, adminapi.PolicyRequest{Document: doc}, http.StatusOK)
-		return strings.Join(change.Warnings, "\n")
-	}
-	withBinds := func(n string) string { return strings.Replace(string(s.opts.Policy), "binds: 5", "binds: "+n, 1) }
-	want(t, "warnings for a file that follows a file", warnings(withBinds("6"))+warnings(withBinds("7")), "")
-	rootOf(s).expect(200, `POST /v1/accounts/otp/password {"step":"begin"}`, `POST /v1/accounts/otp/password {"step":"finish"}`,
-		`POST /v1/accounts/slow/settings {"settings":{"burst":"9"},"reason":"private"}`)
-	reloadWith(s, withBinds("8"), false)
-	want(t, "the log advises to apply the outdated file", strings.Contains(s.logs.String(), "to_apply"), false)
-	lines := strings.Split(warnings(strings.Replace(withBinds("8"), "burst: 5", "burst: 4", 1)), "\n")
-	want(t, "number of warnings", len(lines), 2)
-	want(t, lines[0], strings.HasSuffix(lines[0], "(account set slow burst): accounts.slow.burst"), true)
-	want(t, lines[1], strings.HasSuffix(lines[1], "(account password otp): accounts.otp.password_hash"), true)
+	inFakeTime(t, func(t *testing.T) {
+		s := startSystem(t)
+		warnings := func(doc string) string {
+			change, _ := postPolicy(s, adminapi.PolicyRequest{Document: doc}, http.StatusOK)
+			return strings.Join(change.Warnings, "\n")
+		}
+		withBinds := func(n string) string { return strings.Replace(string(s.opts.Policy), "binds: 5", "binds: "+n, 1) }
+		want(t, "warnings for a file that follows a file", warnings(withBinds("6"))+warnings(withBinds("7")), "")
+		rootOf(s).expect(200, `POST /v1/accounts/otp/password {"step":"begin"}`, `POST /v1/accounts/otp/password {"step":"finish"}`,
+			`POST /v1/accounts/slow/settings {"settings":{"burst":"9"},"reason":"private"}`)
+		reloadWith(s, withBinds("8"), false)
+		want(t, "the log advises to apply the outdated file", strings.Contains(s.logs.String(), "to_apply"), false)
+		lines := strings.Split(warnings(strings.Replace(withBinds("8"), "burst: 5", "burst: 4", 1)), "\n")
+		want(t, "number of warnings", len(lines), 2)
+		want(t, lines[0], strings.HasSuffix(lines[0], "(account set slow burst): accounts.slow.burst"), true)
+		want(t, lines[1], strings.HasSuffix(lines[1], "(account password otp): accounts.otp.password_hash"), true)
+	})
 }
 
 // A node of an older release has no record of the file that it follows.
 func TestFollowedFileAfterAnUpgrade(t *testing.T) {
-	t.Parallel()
-	file := filepath.Join(t.TempDir(), "policy.yaml")
-	s := startSystem(t, func(o *node.Options) { o.Node.Policy.File, o.Node.Policy.Follow = file, true })
-	first := string(s.opts.Policy)
-	setBinds(s, "test", 9)
-	for _, c := range []struct {
-		doc     string
-		age     time.Duration
-		version uint64
-	}{{first, -time.Hour, 2}, {first + "# old\n", time.Hour, 2}, {first + "# new\n", -time.Hour, 3}} {
-		s.stop()
-		write(t, file, c.doc)
-		want(t, "error of Chtimes", os.Chtimes(file, time.Time{}, time.Now().Add(-c.age)), nil)
-		want(t, "error of Remove", os.Remove(filepath.Join(s.opts.DataDir, "followed_policy")), nil)
-		s.opts.Policy = []byte(c.doc)
-		s.start()
-		want(t, "version", s.Store.Policy().Version, c.version)
-	}
+	inFakeTime(t, func(t *testing.T) {
+		file := filepath.Join(t.TempDir(), "policy.yaml")
+		s := startSystem(t, func(o *node.Options) { o.Node.Policy.File, o.Node.Policy.Follow = file, true })
+		first := string(s.opts.Policy)
+		setBinds(s, "test", 9)
+		for _, c := range []struct {
+			doc     string
+			age     time.Duration
+			version uint64
+		}{{first, -time.Hour, 2}, {first + "# old\n", time.Hour, 2}, {first + "# new\n", -time.Hour, 3}} {
+			s.stop()
+			write(t, file, c.doc)
+			want(t, "error of Chtimes", os.Chtimes(file, time.Time{}, time.Now().Add(-c.age)), nil)
+			want(t, "error of Remove", os.Remove(filepath.Join(s.opts.DataDir, "followed_policy")), nil)
+			s.opts.Policy = []byte(c.doc)
+			s.start()
+			want(t, "version", s.Store.Policy().Version, c.version)
+		}
+	})
 }
 
 // The followed file has changed, but the cluster has had its content. So a restart undoes no later change.
 func TestRestartDoesNotApplyAFollowedFileAgain(t *testing.T) {
-	t.Parallel()
-	s := startSystem(t, func(o *node.Options) { o.Node.Policy.Follow = true })
-	restartWith := func(file string) int {
-		s.stop()
-		s.opts.Policy = []byte(file)
-		s.start()
-		return int(s.Store.Policy().Version)
-	}
-	first := string(s.opts.Policy)
-	applied := first + "# applied by a command\n"
-	postPolicy(s, adminapi.PolicyRequest{Document: applied}, http.StatusOK)
-	setBinds(s, "test", 9)
-	want(t, "version with a file that was applied", restartWith(applied), 3)
+	inFakeTime(t, func(t *testing.T) {
+		s := startSystem(t, func(o *node.Options) { o.Node.Policy.Follow = true })
+		restartWith := func(file string) int {
+			s.stop()
+			s.opts.Policy = []byte(file)
+			s.start()
+			return int(s.Store.Policy().Version)
+		}
+		first := string(s.opts.Policy)
+		applied := first + "# applied by a command\n"
+		postPolicy(s, adminapi.PolicyRequest{Document: applied}, http.StatusOK)
+		setBinds(s, "test", 9)
+		want(t, "version with a file that was applied", restartWith(applied), 3)
 
-	shown := decoded[adminapi.PolicyDocument](s, "/v1/policy").Document
-	setBinds(s, "test", 10)
-	want(t, "version with a file from policy show", restartWith(shown), 4)
-	want(t, "version with a file that returns to an older policy", restartWith(first), 5)
+		shown := decoded[adminapi.PolicyDocument](s, "/v1/policy").Document
+		setBinds(s, "test", 10)
+		want(t, "version with a file from policy show", restartWith(shown), 4)
+		want(t, "version with a file that returns to an older policy", restartWith(first), 5)
+	})
 }
 
 func TestOldPasswordIsSeenOnEveryNode(t *testing.T) {
-	t.Parallel()
-	nodes := startThree(t).nodes
-	used := func() bool {
-		return !decoded[accounts.Report](nodes[0], "/v1/accounts/otp?brief=true").Accounts[0].OldPasswordUsed.IsZero()
-	}
-	rootOf(nodes[0]).expect(200, `POST /v1/accounts/otp/password {"step":"begin","password":"own 密码"}`)
-	smpptest.Dial(t, nodes[1].SMPPAddr.String()).MustBind(smpp.Transmitter, "otp", "own 密码")
-	want(t, "the new password counts as the old one", used(), false)
-	nodes[1].bind("otp", smpp.Transmitter)
-	nodes[0].eventually("the other node's use is known", used)
-	userAt(t, nodes[0].HTTPAddr.String()).browse(200, "/accounts/otp/password").shows("was last used at")
-	rootOf(nodes[0]).expect(400, `POST /v1/accounts/otp/password {"step":"again","password":"a\u0000b"}`)
+	inFakeTime(t, func(t *testing.T) {
+		nodes := startThree(t).nodes
+		used := func() bool {
+			return !decoded[accounts.Report](nodes[0], "/v1/accounts/otp?brief=true").Accounts[0].OldPasswordUsed.IsZero()
+		}
+		rootOf(nodes[0]).expect(200, `POST /v1/accounts/otp/password {"step":"begin","password":"own 密码"}`)
+		dialESME(t, nodes[1].SMPPAddr.String()).MustBind(smpp.Transmitter, "otp", "own 密码")
+		want(t, "the new password counts as the old one", used(), false)
+		nodes[1].bind("otp", smpp.Transmitter)
+		nodes[0].eventually("the other node's use is known", used)
+		userAt(t, nodes[0].HTTPAddr.String()).browse(200, "/accounts/otp/password").shows("was last used at")
+		rootOf(nodes[0]).expect(400, `POST /v1/accounts/otp/password {"step":"again","password":"a\u0000b"}`)
+	})
 }
 
 func TestFormsUndoNothing(t *testing.T) {
-	t.Parallel()
-	s := startSystem(t)
-	c := userAt(t, s.HTTPAddr.String())
-	form := c.browse(200, "/accounts/otp/settings")
-	c.expect(200, `POST /v1/accounts/otp/settings {"settings":{"bind.from":"10.0.0.1","rate":"5"}}`)
-	form = form.submit(409, "Save", "set.bind.from", "10.0.0.2", "set.rate", "6")
-	form.shows("another user has changed this to “5”")
-	form.submit(200, "Save")
-	settings := decoded[adminapi.AccountSettings](s, "/v1/accounts/otp/settings").Settings
-	want(t, "addresses and rate", settings["bind.from"]+" "+settings["rate"], "10.0.0.1, 10.0.0.2 6")
+	inFakeTime(t, func(t *testing.T) {
+		s := startSystem(t)
+		c := userAt(t, s.HTTPAddr.String())
+		form := c.browse(200, "/accounts/otp/settings")
+		c.expect(200, `POST /v1/accounts/otp/settings {"settings":{"bind.from":"10.0.0.1","rate":"5"}}`)
+		form = form.submit(409, "Save", "set.bind.from", "10.0.0.2", "set.rate", "6")
+		form.shows("another user has changed this to “5”")
+		form.submit(200, "Save")
+		settings := decoded[adminapi.AccountSettings](s, "/v1/accounts/otp/settings").Settings
+		want(t, "addresses and rate", settings["bind.from"]+" "+settings["rate"], "10.0.0.1, 10.0.0.2 6")
 
-	c.browse(200, "/accounts/new/form", "account", "901234", "protocol", "cmpp").shows("cmpp:\n  listen: &#34;127.0.0.1:7890&#34;")
-	form = c.browse(200, "/accounts/901234/password")
-	form.submit(200, "Change the secret").shows(`class="secret"`)
-	form.submit(409, "Change the secret").shows(`!class="secret"`)
-	want(t, "secrets", len(accountkey.CMPPSecrets(s.Store, "901234", s.Cluster.Now())), 2)
+		c.browse(200, "/accounts/new/form", "account", "901234", "protocol", "cmpp").shows("cmpp:\n  listen: &#34;127.0.0.1:7890&#34;")
+		form = c.browse(200, "/accounts/901234/password")
+		form.submit(200, "Change the secret").shows(`class="secret"`)
+		form.submit(409, "Change the secret").shows(`!class="secret"`)
+		want(t, "secrets", len(accountkey.CMPPSecrets(s.Store, "901234", s.Cluster.Now())), 2)
 
-	c.expect(400, `POST /v1/accounts {"account":"pacs","settings":{"rate":"x"}}`)
-	s.eventually("the audit page has the failure", func() bool { return strings.Contains(c.browse(200, "/audit?since=1h").html, "failed: 400") })
-	want(t, "rows of the refused account", strings.Count(c.browse(200, "/audit?since=1h").html, "account=pacs"), 1)
+		c.expect(400, `POST /v1/accounts {"account":"pacs","settings":{"rate":"x"}}`)
+		s.eventually("the audit page has the failure", func() bool { return strings.Contains(c.browse(200, "/audit?since=1h").html, "failed: 400") })
+		want(t, "rows of the refused account", strings.Count(c.browse(200, "/audit?since=1h").html, "account=pacs"), 1)
+	})
 }
 
 func TestClassesWithoutAPriceAreNamed(t *testing.T) {
-	t.Parallel()
-	s := startSystem(t)
-	c := userAt(t, s.HTTPAddr.String())
-	want(t, "cause", c.expect(400, `POST /v1/prices {"prices":{"codes":"1"}}`).field("cause"), "no_class")
-	want(t, "cause", c.expect(400, `POST /v1/prices {"prices":{"otp":"4,5"}}`).field("cause"), "price")
-	want(t, "classes", c.expect(200, `POST /v1/prices {"prices":{"otp":"￥０．０４５"}}`).field("unpriced"), "[notice]")
-	want(t, "classes", c.expect(200, `POST /v1/accounts/test/settings {"settings":{"budget.day":"9"}}`).field("unpriced"), "[notice]")
-	c.browse(200, "/accounts/test").shows("The budget does not count these classes, because they have no price: notice.")
-	otp, notice := s.bind("otp", smpp.Transceiver), s.bind("test", smpp.Transceiver)
-	otp.receipt(otp.mustSubmit(phone, "您的验证码是123456，5分钟内有效，请勿泄露。"))
-	notice.receipt(notice.mustSubmit(phone, "hello"))
-	s.importAll()
-	c.browse(200, "/statistics").shows("have no price: notice.")
-	c.browse(200, "/statistics/export.csv").shows("have no price: notice.")
+	inFakeTime(t, func(t *testing.T) {
+		s := startSystem(t)
+		c := userAt(t, s.HTTPAddr.String())
+		want(t, "cause", c.expect(400, `POST /v1/prices {"prices":{"codes":"1"}}`).field("cause"), "no_class")
+		want(t, "cause", c.expect(400, `POST /v1/prices {"prices":{"otp":"4,5"}}`).field("cause"), "price")
+		want(t, "classes", c.expect(200, `POST /v1/prices {"prices":{"otp":"￥０．０４５"}}`).field("unpriced"), "[notice]")
+		want(t, "classes", c.expect(200, `POST /v1/accounts/test/settings {"settings":{"budget.day":"9"}}`).field("unpriced"), "[notice]")
+		c.browse(200, "/accounts/test").shows("The budget does not count these classes, because they have no price: notice.")
+		otp, notice := s.bind("otp", smpp.Transceiver), s.bind("test", smpp.Transceiver)
+		otp.receipt(otp.mustSubmit(phone, "您的验证码是123456，5分钟内有效，请勿泄露。"))
+		notice.receipt(notice.mustSubmit(phone, "hello"))
+		s.importAll()
+		c.browse(200, "/statistics").shows("have no price: notice.")
+		c.browse(200, "/statistics/export.csv").shows("have no price: notice.")
 
-	form := c.browse(200, "/statistics/prices")
-	form.submit(400, "Save", "price.notice", "x").submit(200, "Save", "price.notice", "0.04").shows("cost: 0.04", "!no price")
-	form.submit(409, "Save", "price.otp", "0.05").shows(`value="0.04"`)
+		form := c.browse(200, "/statistics/prices")
+		form.submit(400, "Save", "price.notice", "x").submit(200, "Save", "price.notice", "0.04").shows("cost: 0.04", "!no price")
+		form.submit(409, "Save", "price.otp", "0.05").shows(`value="0.04"`)
 
-	// The day's sums now mix the earlier message with one that has a price.
-	notice.receipt(notice.mustSubmit(phone, "hello again"))
-	s.importAll()
-	c.browse(200, "/statistics").shows("have no price: notice.")
-	c.browse(200, "/statistics?account=otp").shows("!have no price")
+		// The day's sums now mix the earlier message with one that has a price.
+		notice.receipt(notice.mustSubmit(phone, "hello again"))
+		s.importAll()
+		c.browse(200, "/statistics").shows("have no price: notice.")
+		c.browse(200, "/statistics?account=otp").shows("!have no price")
+	})
 }
 
 func TestApprovalsOfAMomentAgoAreAdded(t *testing.T) {
-	t.Parallel()
-	sim, addr := newSimulator(t)
-	audit := func(status aliyunsim.Status) {
-		account := aliyunsim.DevConfig().Accounts[0].Name
-		want(t, "error", sim.SetAudit(aliyunsim.Audit{Account: account, Template: "SMS_100000002", Status: status}), nil)
-		want(t, "error", sim.SetAudit(aliyunsim.Audit{Account: account, Sign: "速通银行", Status: status}), nil)
-	}
-	audit(aliyunsim.StatusInit)
-	s := newSystem(t, sim, addr, func(o *node.Options) {
-		o.Policy = bytes.Replace(o.Policy, []byte(", 速通银行]"), []byte("]"), 1)
-		o.Policy = bytes.Replace(o.Policy, []byte("system_id: otp,"), []byte("system_id: otp, signatures: [阿里云测试],"), 1)
-	})
-	s.start()
-	s.endWithTest()
-	s.eventually("the node has the catalog", func() bool { return len(decoded[adminapi.Catalogs](s, "/v1/catalog").Accounts) > 0 })
-	root := rootOf(s)
-	for _, add := range []string{`POST /v1/templates {"template":"SMS_100000002"}`, `POST /v1/signatures {"signature":"【速通银行】","accounts":["otp"]}`} {
+	inFakeTime(t, func(t *testing.T) {
+		sim, addr := newSimulator(t)
+		audit := func(status aliyunsim.Status) {
+			account := aliyunsim.DevConfig().Accounts[0].Name
+			want(t, "error", sim.SetAudit(aliyunsim.Audit{Account: account, Template: "SMS_100000002", Status: status}), nil)
+			want(t, "error", sim.SetAudit(aliyunsim.Audit{Account: account, Sign: "速通银行", Status: status}), nil)
+		}
 		audit(aliyunsim.StatusInit)
-		root.expect(404, `POST /v1/signatures {"signature":"别家"}`)
-		want(t, "cause", root.expect(409, add).field("cause"), "template_pending")
-		audit(aliyunsim.StatusPass)
-		root.expect(200, add)
-	}
-	want(t, "lists with the signature", strings.Count(string(s.Store.Policy().Doc), "[阿里云测试, 速通银行]"), 2)
-	s.fault(aliyunsim.Fault{Kind: aliyunsim.FaultBusiness, Action: "QuerySmsTemplateList", Code: "isp.RAM_PERMISSION_DENY"})
-	want(t, "cause", root.expect(409, `POST /v1/templates {"template":"SMS_9"}`).field("cause"), "not_asked")
+		s := newSystem(t, sim, addr, func(o *node.Options) {
+			o.Policy = bytes.Replace(o.Policy, []byte(", 速通银行]"), []byte("]"), 1)
+			o.Policy = bytes.Replace(o.Policy, []byte("system_id: otp,"), []byte("system_id: otp, signatures: [阿里云测试],"), 1)
+		})
+		s.start()
+		s.endWithTest()
+		s.eventually("the node has the catalog", func() bool { return len(decoded[adminapi.Catalogs](s, "/v1/catalog").Accounts) > 0 })
+		root := rootOf(s)
+		for _, add := range []string{`POST /v1/templates {"template":"SMS_100000002"}`, `POST /v1/signatures {"signature":"【速通银行】","accounts":["otp"]}`} {
+			audit(aliyunsim.StatusInit)
+			root.expect(404, `POST /v1/signatures {"signature":"别家"}`)
+			want(t, "cause", root.expect(409, add).field("cause"), "template_pending")
+			audit(aliyunsim.StatusPass)
+			root.expect(200, add)
+		}
+		want(t, "lists with the signature", strings.Count(string(s.Store.Policy().Doc), "[阿里云测试, 速通银行]"), 2)
+		s.fault(aliyunsim.Fault{Kind: aliyunsim.FaultBusiness, Action: "QuerySmsTemplateList", Code: "isp.RAM_PERMISSION_DENY"})
+		want(t, "cause", root.expect(409, `POST /v1/templates {"template":"SMS_9"}`).field("cause"), "not_asked")
+	})
 }
 
 func TestAccountIsRemovedAfterItsMessages(t *testing.T) {
-	t.Parallel()
-	s := startSystem(t)
-	s.bind("test", smpp.Transceiver).mustSubmit(phone, "later", func(m *smpp.SubmitSM) { m.ScheduleDeliveryTime = "000000003000000R" })
-	form := userAt(t, s.HTTPAddr.String()).browse(200, "/accounts/test/remove")
-	form.shows("Open sessions that will end: 1.")
-	form.submit(409, "Remove the account").submit(200, "Remove the account", "end_waiting", "yes")
-	want(t, "change", s.lastChange(), `-- {system_id: test, password_hash: "HASH", binds: 5, sign_name: 阿里云测试, templates: [SMS_100000003]}`)
-	rootOf(s).expect(404, "POST /v1/accounts/test/remove {}")
+	inFakeTime(t, func(t *testing.T) {
+		s := startSystem(t)
+		s.bind("test", smpp.Transceiver).mustSubmit(phone, "later", func(m *smpp.SubmitSM) { m.ScheduleDeliveryTime = "000000003000000R" })
+		form := userAt(t, s.HTTPAddr.String()).browse(200, "/accounts/test/remove")
+		form.shows("Open sessions that will end: 1.")
+		form.submit(409, "Remove the account").submit(200, "Remove the account", "end_waiting", "yes")
+		want(t, "change", s.lastChange(), `-- {system_id: test, password_hash: "HASH", binds: 5, sign_name: 阿里云测试, templates: [SMS_100000003]}`)
+		rootOf(s).expect(404, "POST /v1/accounts/test/remove {}")
+	})
 }
 
 func TestChatRobotGetsATest(t *testing.T) {
-	t.Parallel()
-	var group chatGroup
-	s := startSystem(t, group.connect(t))
-	rootOf(s).expect(200, "POST /v1/notifications")
-	group.mu.Lock()
-	want(t, "posts", strings.Count(fmt.Sprint(group.texts), "smppbridge · 节点 n1\n\n【测试】"), 1)
-	group.mu.Unlock()
-	robot, _ := os.ReadFile(s.opts.Notify.URLFile)
-	write(t, s.opts.Notify.URLFile, string(robot)+"x")
-	want(t, "the error has the robot's code", strings.Contains(rootOf(s).expect(502, "POST /v1/notifications").field("error"), "93000"), true)
+	inFakeTime(t, func(t *testing.T) {
+		var group chatGroup
+		s := startSystem(t, group.connect(t))
+		rootOf(s).expect(200, "POST /v1/notifications")
+		group.mu.Lock()
+		want(t, "posts", strings.Count(fmt.Sprint(group.texts), "smppbridge · 节点 n1\n\n【测试】"), 1)
+		group.mu.Unlock()
+		robot, _ := os.ReadFile(s.opts.Notify.URLFile)
+		write(t, s.opts.Notify.URLFile, string(robot)+"x")
+		want(t, "the error has the robot's code", strings.Contains(rootOf(s).expect(502, "POST /v1/notifications").field("error"), "93000"), true)
+	})
 }

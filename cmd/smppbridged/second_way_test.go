@@ -42,79 +42,82 @@ func prepareSecondWay(t *testing.T, change func(*node.Options)) (centre *system,
 // The carrier reports nothing about the first SMS, so the second SMS goes through the
 // message centre. The test changes the leader after each SMS.
 func TestSecondWayOverThreeNodes(t *testing.T) {
-	t.Parallel()
-	centre, f := prepareSecondWay(t, func(*node.Options) {})
-	f.start()
-	_, s := f.leader()
-	s.fault(aliyunsim.Fault{Kind: aliyunsim.FaultReportNone, Count: 1})
-	// Pause the route to the message centre. Otherwise, on a slow machine, the second SMS could
-	// be sent during the leader change.
-	want(t, "error from pausing the route", s.Bridge.SetBrake(t.Context(), bridge.Brake{Kind: bridge.BrakeRoute, Name: "centre", Mode: bridge.BrakeHold}), nil)
-	e := s.bind("test", smpp.Transceiver)
-	id := e.mustSubmit(phone, "hello")
-	s.eventually("the first SMS is sent", func() bool { return s.state(id) == store.StateSent })
-	f.handOver()
-	if _, err := s.Bridge.ReleaseBrake(t.Context(), bridge.BrakeRoute, "centre"); err != nil {
-		t.Fatal(err)
-	}
-	want(t, "receipt state", e.receipt(id).State, smpp.StateDelivered)
-	m := awaitSteps(s, id, "accepted call answer change change receipt")
-	want(t, "progress", m.Progress, journal.StateDelivered)
-	want(t, "route that delivered", m.Route, "centre")
-	want(t, "other SMS in the journal", m.Steps[3].OtherSMS, m.SecondSMS)
+	inFakeTime(t, func(t *testing.T) {
+		centre, f := prepareSecondWay(t, func(*node.Options) {})
+		f.start()
+		_, s := f.leader()
+		s.fault(aliyunsim.Fault{Kind: aliyunsim.FaultReportNone, Count: 1})
+		// Pause the route to the message centre. Otherwise, on a slow machine, the second SMS could
+		// be sent during the leader change.
+		want(t, "error from pausing the route", s.Bridge.SetBrake(t.Context(), bridge.Brake{Kind: bridge.BrakeRoute, Name: "centre", Mode: bridge.BrakeHold}), nil)
+		e := s.bind("test", smpp.Transceiver)
+		id := e.mustSubmit(phone, "hello")
+		s.eventually("the first SMS is sent", func() bool { return s.state(id) == store.StateSent })
+		f.handOver()
+		if _, err := s.Bridge.ReleaseBrake(t.Context(), bridge.BrakeRoute, "centre"); err != nil {
+			t.Fatal(err)
+		}
+		want(t, "receipt state", e.receipt(id).State, smpp.StateDelivered)
+		m := awaitSteps(s, id, "accepted call answer change change receipt")
+		want(t, "progress", m.Progress, journal.StateDelivered)
+		want(t, "route that delivered", m.Route, "centre")
+		want(t, "other SMS in the journal", m.Steps[3].OtherSMS, m.SecondSMS)
 
-	f.handOver()
-	want(t, "billed segments", searchMessages[journal.Counts](s, "count", "{}").Total.Segments, int64(2))
-	user := userAt(t, s.HTTPAddr.String())
-	user.browse(200, "/messages/"+id).shows("reached your phone", "The second SMS was delivered", m.SecondSMS)
-	user.browse(200, "/messages/"+m.SecondSMS).shows("This is the second SMS", id)
-	want(t, "SMS through Alibaba Cloud", s.smsCount(phone), 1)
-	want(t, "SMS through the message centre", centre.smsCount(phone), 1)
+		f.handOver()
+		want(t, "billed segments", searchMessages[journal.Counts](s, "count", "{}").Total.Segments, int64(2))
+		user := userAt(t, s.HTTPAddr.String())
+		user.browse(200, "/messages/"+id).shows("reached your phone", "The second SMS was delivered", m.SecondSMS)
+		user.browse(200, "/messages/"+m.SecondSMS).shows("This is the second SMS", id)
+		want(t, "SMS through Alibaba Cloud", s.smsCount(phone), 1)
+		want(t, "SMS through the message centre", centre.smsCount(phone), 1)
+	})
 }
 
 // The test submits two one-time codes, and the node queues a second SMS for each. The test
 // cancels one queued SMS and lets the other be delivered. The webhook and the message log must
 // report that delivery under the ID of the original message.
 func TestSecondWayInWebhooksLogAndJournal(t *testing.T) {
-	h, dir := newHookReceiver(t), t.TempDir()
-	_, f := prepareSecondWay(t, h.option)
-	t.Setenv("LOGS_DIRECTORY", dir)
-	s := f.nodes[0]
-	s.start()
-	newHookKey(s)
-	s.fault(aliyunsim.Fault{Kind: aliyunsim.FaultReportNone, Count: 2})
-	want(t, "error from pausing the route", s.Bridge.SetBrake(t.Context(), bridge.Brake{Kind: bridge.BrakeRoute, Name: "centre", Mode: bridge.BrakeHold}), nil)
-	e := s.bind("test", smpp.Transmitter)
-	unneeded := awaitSecondSMS(s, e.mustSubmit(phone, "cancelled"))
-	s.mustRequest("POST", "/v1/cancel", `{"account":"test"}`, 200, nil)
-	awaitSteps(s, unneeded, "ended")
-	userAt(t, s.HTTPAddr.String()).browse(200, "/messages/"+unneeded).shows("Not sent: the other SMS", "shows whether the code arrived")
+	inFakeTime(t, func(t *testing.T) {
+		h, dir := newHookReceiver(t), t.TempDir()
+		_, f := prepareSecondWay(t, h.option)
+		t.Setenv("LOGS_DIRECTORY", dir)
+		s := f.nodes[0]
+		s.start()
+		newHookKey(s)
+		s.fault(aliyunsim.Fault{Kind: aliyunsim.FaultReportNone, Count: 2})
+		want(t, "error from pausing the route", s.Bridge.SetBrake(t.Context(), bridge.Brake{Kind: bridge.BrakeRoute, Name: "centre", Mode: bridge.BrakeHold}), nil)
+		e := s.bind("test", smpp.Transmitter)
+		unneeded := awaitSecondSMS(s, e.mustSubmit(phone, "cancelled"))
+		s.mustRequest("POST", "/v1/cancel", `{"account":"test"}`, 200, nil)
+		awaitSteps(s, unneeded, "ended")
+		userAt(t, s.HTTPAddr.String()).browse(200, "/messages/"+unneeded).shows("Not sent: the other SMS", "shows whether the code arrived")
 
-	id := e.mustSubmit(phone, "hello")
-	second := awaitSecondSMS(s, id)
-	_, err := s.Bridge.ReleaseBrake(t.Context(), bridge.BrakeRoute, "centre")
-	want(t, "error from resuming the route", err, nil)
-	h.await(s, 1, fmt.Sprintf(`{"id":%q,"phone":%q,"state":"delivered"}`, id, phone), true)
-	n, _ := store.ParseNumber(id)
-	_, first, _ := s.Store.Lookup(n)
-	_, err = s.Cluster.Propose(t.Context(), &store.Report{Reports: []store.DeliveryReport{{Number: n, Attempt: first.Attempt, Ending: store.EndUndeliverable, Err: "101"}}})
-	want(t, "error of the late report", err, nil)
-	awaitSteps(s, id, "receipt ended")
-	for state, count := range map[string]int{"failed": 0, "delivered": 1, "": 1} {
-		got := searchMessages[adminapi.Again](s, "redeliver", `{"account":"test","dry_run":true,"state":"`+state+`"}`)
-		want(t, "receipts to redeliver with the state "+state, got.Count, count)
-	}
-	_, err = s.Cluster.Propose(t.Context(), &store.Purge{Before: time.Now().Add(time.Hour).UnixMilli()})
-	want(t, "error of the purge", err, nil)
-	m := awaitSteps(s, id, "ended")
-	want(t, "purged message", fmt.Sprintln(m.Purged, m.Progress, m.Route, m.SecondSMS), fmt.Sprintln(true, "delivered", "centre", second))
-	want(t, "webhook events", len(h.await(s, 1, phone, true)), 1)
-	s.hangUp()
-	s.stop()
-	lines, _ := os.ReadFile(filepath.Join(dir, "messages.log"))
-	for text, count := range map[string]int{"\n": 2, `"message_id":"` + id: 2, `"status":4`: 1} {
-		want(t, fmt.Sprintf("occurrences of %q in the message log", text), strings.Count(string(lines), text), count)
-	}
+		id := e.mustSubmit(phone, "hello")
+		second := awaitSecondSMS(s, id)
+		_, err := s.Bridge.ReleaseBrake(t.Context(), bridge.BrakeRoute, "centre")
+		want(t, "error from resuming the route", err, nil)
+		h.await(s, 1, fmt.Sprintf(`{"id":%q,"phone":%q,"state":"delivered"}`, id, phone), true)
+		n, _ := store.ParseNumber(id)
+		_, first, _ := s.Store.Lookup(n)
+		_, err = s.Cluster.Propose(t.Context(), &store.Report{Reports: []store.DeliveryReport{{Number: n, Attempt: first.Attempt, Ending: store.EndUndeliverable, Err: "101"}}})
+		want(t, "error of the late report", err, nil)
+		awaitSteps(s, id, "receipt ended")
+		for state, count := range map[string]int{"failed": 0, "delivered": 1, "": 1} {
+			got := searchMessages[adminapi.Again](s, "redeliver", `{"account":"test","dry_run":true,"state":"`+state+`"}`)
+			want(t, "receipts to redeliver with the state "+state, got.Count, count)
+		}
+		_, err = s.Cluster.Propose(t.Context(), &store.Purge{Before: time.Now().Add(time.Hour).UnixMilli()})
+		want(t, "error of the purge", err, nil)
+		m := awaitSteps(s, id, "ended")
+		want(t, "purged message", fmt.Sprintln(m.Purged, m.Progress, m.Route, m.SecondSMS), fmt.Sprintln(true, "delivered", "centre", second))
+		want(t, "webhook events", len(h.await(s, 1, phone, true)), 1)
+		s.hangUp()
+		s.stop()
+		lines, _ := os.ReadFile(filepath.Join(dir, "messages.log"))
+		for text, count := range map[string]int{"\n": 2, `"message_id":"` + id: 2, `"status":4`: 1} {
+			want(t, fmt.Sprintf("occurrences of %q in the message log", text), strings.Count(string(lines), text), count)
+		}
+	})
 }
 
 // awaitSecondSMS waits until a message has a second SMS, and returns the id of that SMS.

@@ -15,7 +15,6 @@ import (
 	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/cmd/smppbridged/internal/problems/sitetest"
 	"smppbridge/smpp"
-	"smppbridge/smpp/smpptest"
 )
 
 var (
@@ -23,8 +22,6 @@ var (
 		`(template_)?results_total|route_(refused|failed_.*)|(recent|distinct)_failures|last_(failure|success)_timestamp_seconds))$`)
 	// The dispatcher can examine an unmatched long text more than once.
 	dependsOnTime = regexp.MustCompile(`timestamp|retry|isv\.|InvalidAccessKeyId|unmatched_total`)
-	// A slow machine can begin a call too late, and then retries it.
-	ofLateCall = regexp.MustCompile(`\n?.*(too_late|outcome:retry|route_failed_phones).*`)
 )
 
 // judgedSeries lists the series of the judge that are not 0, with the values that no timing changes.
@@ -53,7 +50,7 @@ func judgedSeries(t *testing.T, g prometheus.Gatherer) string {
 }
 
 func (s *system) bindWithWrongPassword() {
-	e := smpptest.Dial(s.t, s.SMPPAddr.String())
+	e := dialESME(s.t, s.SMPPAddr.String())
 	defer e.Close()
 	want(s.t, "bind status", e.Bind(smpp.Transceiver, sitetest.Account, "wrong"), smpp.StatusInvPaswd)
 }
@@ -116,7 +113,6 @@ func TestJudgeCountsLikeANode(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs with LONG=1")
 	}
-	t.Parallel()
 	type events = []sitetest.Event
 	healthy := events{sitetest.Stranger, sitetest.Login, sitetest.BadNumber, sitetest.PhoneOff, sitetest.Delivered, sitetest.OptedOut}
 	for _, c := range []struct {
@@ -143,7 +139,7 @@ func TestJudgeCountsLikeANode(t *testing.T) {
 		{"one phone EXPIRED", events{sitetest.OnePhoneExpired, sitetest.Delivered}, "", ""},
 		{"lost answers", events{sitetest.Delivered, sitetest.LostAnswer}, "", ""},
 	} {
-		t.Run(c.name, func(t *testing.T) {
+		runInFakeTime(t, c.name, func(t *testing.T) {
 			sim, addr := newSimulator(t, func(c *aliyunsim.Config) { c.Limits.Off = true })
 			s, model := newSystem(t, sim, addr, withoutBatching, func(o *node.Options) {
 				o.Policy = bytes.Replace(o.Policy, []byte("class: otp,"), []byte("class: otp, phone_limit: false,"), 1)
@@ -167,9 +163,6 @@ func TestJudgeCountsLikeANode(t *testing.T) {
 			defer func() { t.Log("the node has:\n" + got) }()
 			s.eventually("the series of the model:\n"+modelled, func() bool {
 				got = judgedSeries(t, s.Registry)
-				if strings.Contains(got, "too_late") {
-					return ofLateCall.ReplaceAllString("\n"+got, "") == ofLateCall.ReplaceAllString("\n"+modelled, "")
-				}
 				return got == modelled
 			})
 			if c.problem != "" {
@@ -180,72 +173,76 @@ func TestJudgeCountsLikeANode(t *testing.T) {
 }
 
 func TestNeitherRetriesNorLongTextsAddUpRefusals(t *testing.T) {
-	t.Parallel()
-	s := startSystem(t, withoutBatching)
-	s.playEvent(sitetest.Login, "")
-	for i := range 3 {
-		s.playEvent(sitetest.BadText, phone)
-		s.playEvent(sitetest.Delivered, fmt.Sprintf("139%08d", i))
-	}
-	s.playEvent(sitetest.BadNumber, phone)
-	s.clients[0].submit(phone, "a first part", func(m *smpp.SubmitSM) {
-		m.ESMClass, m.ShortMessage = 0x40, string([]byte{5, 0, 3, 1, 2, 1})+m.ShortMessage
+	inFakeTime(t, func(t *testing.T) {
+		s := startSystem(t, withoutBatching)
+		s.playEvent(sitetest.Login, "")
+		for i := range 3 {
+			s.playEvent(sitetest.BadText, phone)
+			s.playEvent(sitetest.Delivered, fmt.Sprintf("139%08d", i))
+		}
+		s.playEvent(sitetest.BadNumber, phone)
+		s.clients[0].submit(phone, "a first part", func(m *smpp.SubmitSM) {
+			m.ESMClass, m.ShortMessage = 0x40, string([]byte{5, 0, 3, 1, 2, 1})+m.ShortMessage
+		})
+		if got := judgedSeries(t, s.Registry); strings.Contains(got, "recent_failures") {
+			t.Errorf("want no recent failures, got:\n%s", got)
+		}
 	})
-	if got := judgedSeries(t, s.Registry); strings.Contains(got, "recent_failures") {
-		t.Errorf("want no recent failures, got:\n%s", got)
-	}
 }
 
 func TestRestartForgetsNeitherTheBalanceNorTheClient(t *testing.T) {
-	t.Parallel()
-	s := startSystem(t)
-	s.playEvent(sitetest.Login, "")
-	s.playEvent(sitetest.NoBalance, phone)
-	s.eventually("the problem and the address are stored", func() bool {
-		decoded[adminapi.Problems](s, "/v1/problems")
-		return s.Store.RecordCount("problems") > 0 && s.Store.RecordCount("login-addresses") > 0
-	})
-	s.opts.Paused = true // No new refusal may raise the problem again.
-	s.restart()
-	want(t, "the balance is listed", listsProblem(decoded[adminapi.Problems](s, "/v1/problems"), "RouteStopped", "sim"), true)
-	for range 10 {
-		s.playEvent(sitetest.WrongPassword, "")
-	}
-	awaitProblem(s, "LoginsFail", "otp")
+	inFakeTime(t, func(t *testing.T) {
+		s := startSystem(t)
+		s.playEvent(sitetest.Login, "")
+		s.playEvent(sitetest.NoBalance, phone)
+		s.eventually("the problem and the address are stored", func() bool {
+			decoded[adminapi.Problems](s, "/v1/problems")
+			return s.Store.RecordCount("problems") > 0 && s.Store.RecordCount("login-addresses") > 0
+		})
+		s.opts.Paused = true // No new refusal may raise the problem again.
+		s.restart()
+		want(t, "the balance is listed", listsProblem(decoded[adminapi.Problems](s, "/v1/problems"), "RouteStopped", "sim"), true)
+		for range 10 {
+			s.playEvent(sitetest.WrongPassword, "")
+		}
+		awaitProblem(s, "LoginsFail", "otp")
 
-	rootOf(s).expect(200, `POST /v1/brakes {"kind":"account","name":"otp"}`)
-	rootOf(s).browse(200, "/accounts/otp").shows(`"verdict bad"`, ">paused<")
+		rootOf(s).expect(200, `POST /v1/brakes {"kind":"account","name":"otp"}`)
+		rootOf(s).browse(200, "/accounts/otp").shows(`"verdict bad"`, ">paused<")
+	})
 }
 
 func TestRefusedRequestsAddUpInACluster(t *testing.T) {
-	t.Parallel()
-	f := startThree(t, devAccounts(t))
-	third := f.nodes[2]
-	newApplication(third, "web").send(plainSMS).is(200, 0)
-	for _, s := range f.nodes[:2] {
-		s.eventually("the address is stored", func() bool { return s.Store.RecordCount("login-addresses") > 0 })
-		newApplication(s, "otp").send(plainSMSTo("[" + phoneList(5) + "]"))
-		for range 5 {
-			application{t, s, "web", "wrong"}.send(plainSMS)
+	inFakeTime(t, func(t *testing.T) {
+		f := startThree(t, devAccounts(t))
+		third := f.nodes[2]
+		newApplication(third, "web").send(plainSMS).is(200, 0)
+		for _, s := range f.nodes[:2] {
+			s.eventually("the address is stored", func() bool { return s.Store.RecordCount("login-addresses") > 0 })
+			newApplication(s, "otp").send(plainSMSTo("[" + phoneList(5) + "]"))
+			for range 5 {
+				application{t, s, "web", "wrong"}.send(plainSMS)
+			}
 		}
-	}
-	awaitProblem(third, "AccountRefused", "otp")
-	awaitProblem(third, "LoginsFail", "web")
+		awaitProblem(third, "AccountRefused", "otp")
+		awaitProblem(third, "LoginsFail", "web")
 
-	third.playEvent(sitetest.Login, "")
-	third.playEvent(sitetest.Delivered, phone)
-	newApplication(third, "web").send(plainSMS).is(200, 0)
-	third.eventually("successes on another node end both problems", func() bool {
-		list := decoded[adminapi.Problems](third, "/v1/problems")
-		return !listsProblem(list, "AccountRefused", "otp") && !listsProblem(list, "LoginsFail", "web")
+		third.playEvent(sitetest.Login, "")
+		third.playEvent(sitetest.Delivered, phone)
+		newApplication(third, "web").send(plainSMS).is(200, 0)
+		third.eventually("successes on another node end both problems", func() bool {
+			list := decoded[adminapi.Problems](third, "/v1/problems")
+			return !listsProblem(list, "AccountRefused", "otp") && !listsProblem(list, "LoginsFail", "web")
+		})
 	})
 }
 
 func TestUnlistedDialectIsSerious(t *testing.T) {
-	t.Parallel()
-	s := startSystem(t, devAccounts(t, "old, dialects: [kannel, key]"), addDialects)
-	for range 10 {
-		s.callDialect("GET /cgi-bin/sendsms?text=private&to=13800138000&pass=PW&user=test", "")
-	}
-	awaitProblem(s, "AccountRefused", "test")
+	inFakeTime(t, func(t *testing.T) {
+		s := startSystem(t, devAccounts(t, "old, dialects: [kannel, key]"), addDialects)
+		for range 10 {
+			s.callDialect("GET /cgi-bin/sendsms?text=private&to=13800138000&pass=PW&user=test", "")
+		}
+		awaitProblem(s, "AccountRefused", "test")
+	})
 }

@@ -19,19 +19,20 @@ import (
 // The timeouts of the shutdown steps must add up to at most stopBudget. The sum excludes the
 // timeout of the step "SMPP drain", which waits for sessions to end.
 func TestStopIsBounded(t *testing.T) {
-	t.Parallel()
-	s := startSystem(t)
-	var sum time.Duration
-	var names []string
-	for _, step := range s.Teardown.Steps {
-		names = append(names, step.Name)
-		if sum += step.Grace; step.Name != "SMPP drain" {
-			sum += step.Timeout
+	inFakeTime(t, func(t *testing.T) {
+		s := startSystem(t)
+		var sum time.Duration
+		var names []string
+		for _, step := range s.Teardown.Steps {
+			names = append(names, step.Name)
+			if sum += step.Grace; step.Name != "SMPP drain" {
+				sum += step.Timeout
+			}
 		}
-	}
-	if sum > node.StopBudget {
-		t.Errorf("the shutdown steps %q have a total timeout of %v, want at most %v", names, sum, node.StopBudget)
-	}
+		if sum > node.StopBudget {
+			t.Errorf("the shutdown steps %q have a total timeout of %v, want at most %v", names, sum, node.StopBudget)
+		}
+	})
 }
 
 // verySlow makes a stopping node wait up to ten minutes for its SMPP sessions to end.
@@ -50,6 +51,7 @@ func (s *system) holdDrain() (idle *client, release func()) {
 
 // After a second SIGTERM, the node stops waiting for its SMPP sessions.
 func TestSecondSignalShortensShutdown(t *testing.T) {
+	needsRealTime(t)
 	s := startSystem(t, verySlow)
 	c, _ := s.holdDrain()
 	var stopped atomic.Bool
@@ -72,16 +74,17 @@ func TestSecondSignalShortensShutdown(t *testing.T) {
 // After a fatal error, the node exits without waiting the full drain_time for its SMPP
 // sessions.
 func TestFatalErrorShortensTheDrain(t *testing.T) {
-	t.Parallel()
-	s := startSystem(t, verySlow)
-	c, _ := s.holdDrain()
-	s.Fail("cluster", store.ErrDiverged)
-	c.Expect(smpp.UnbindID)
-	mustReceive(t, s.done, "shutdown after a fatal error")
-	want(t, "exit code", exitCode(s.err), exitData)
-	// The node's exit error is expected. Disable the cleanup function, which would report it as
-	// a test failure.
-	s.end = func() {}
+	inFakeTime(t, func(t *testing.T) {
+		s := startSystem(t, verySlow)
+		c, _ := s.holdDrain()
+		s.Fail("cluster", store.ErrDiverged)
+		c.Expect(smpp.UnbindID)
+		mustReceive(t, s.done, "shutdown after a fatal error")
+		want(t, "exit code", exitCode(s.err), exitData)
+		// The node's exit error is expected. Disable the cleanup function, which would report it as
+		// a test failure.
+		s.end = func() {}
+	})
 }
 
 // The exit code shows whether a restart may help.

@@ -3,8 +3,8 @@ package main
 import (
 	"context"
 	"log/slog"
+	"slices"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
@@ -18,8 +18,7 @@ import (
 	"smppbridge/store"
 )
 
-// systemPolicy has an ESME account for each tested feature. The resend delays are short, but
-// the API timeout is long enough for a busy machine.
+// systemPolicy has an ESME account for each tested feature. The resend delays are short.
 const systemPolicy = `
 signatures: [阿里云测试, 速通银行]
 classes:
@@ -78,13 +77,10 @@ func newSimulator(t *testing.T, change ...func(*aliyunsim.Config)) (*aliyunsim.S
 	cfg := aliyunsim.DevConfig()
 	cfg.Reports = aliyunsim.ReportConfig{Delay: 20 * time.Millisecond, Window: 5 * time.Millisecond,
 		Retries: retryEvery(50*time.Millisecond, 1000)}
-	// A callback may time out on a busy machine, so the simulator must also retry the callbacks
-	// for incoming messages.
-	cfg.Incoming.Retries = cfg.Reports.Retries
 	for _, f := range change {
 		f(&cfg)
 	}
-	sim, err := aliyunsim.New(cfg)
+	sim, err := aliyunsim.New(onTestNetwork(cfg))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -102,6 +98,7 @@ func newSystem(t *testing.T, sim *aliyunsim.Server, addr string, change ...func(
 	s := &system{t: t, sim: sim, logs: new(logBuffer), end: func() {}}
 	s.opts = node.Options{
 		Node:           configs.DefaultNode(),
+		Host:           testHost(),
 		CallbackSecret: callbackSecret,
 		Credentials:    map[string]aliyun.Credentials{configs.DefaultCredential: key},
 		Policy:         []byte(strings.NewReplacer("ENDPOINT", addr, "HASH", hashOf(t, password)).Replace(systemPolicy)),
@@ -120,7 +117,18 @@ func newSystem(t *testing.T, sim *aliyunsim.Server, addr string, change ...func(
 	for _, f := range change {
 		f(&s.opts)
 	}
+	t.Cleanup(s.showLogAfterFailure)
 	return s
+}
+
+// showLogAfterFailure prints the log without its debug lines, and then its end with them.
+func (s *system) showLogAfterFailure() {
+	if !s.t.Failed() {
+		return
+	}
+	lines := slices.Collect(strings.Lines(s.logs.String()))
+	lines = slices.DeleteFunc(lines, func(line string) bool { return strings.Contains(line, " level=DEBUG ") })
+	s.t.Logf("log of %s:\n%sits end, with debug lines:\n%s", s.opts.NodeID, strings.Join(lines, ""), s.logs.Tail())
 }
 
 // endWithTest registers a test cleanup. The cleanup stops the node and checks the node's log
@@ -156,14 +164,14 @@ func (s *system) runInBackground(n *node.Node) {
 	ctx, cancel := context.WithCancel(context.Background())
 	s.done = make(chan struct{})
 	go func() { defer close(s.done); s.err = n.Wait(ctx) }()
-	s.end = sync.OnceFunc(func() {
+	s.end = func() {
 		cancel()
 		<-s.done
 		awaitForks()
 		if s.err != nil {
 			s.t.Errorf("node %s stopped with an error: %v", s.opts.NodeID, s.err)
 		}
-	})
+	}
 }
 
 func (s *system) stop() { s.end() }
@@ -187,7 +195,7 @@ func (s *system) restart() {
 // bind returns a bound ESME.
 func (s *system) bind(account string, typ smpp.BindType) *client {
 	s.t.Helper()
-	c := &client{ESME: smpptest.Dial(s.t, s.SMPPAddr.String()), t: s.t}
+	c := &client{ESME: dialESME(s.t, s.SMPPAddr.String()), t: s.t}
 	c.Timeout = waitTimeout
 	s.clients = append(s.clients, c)
 	c.MustBind(typ, account, password)

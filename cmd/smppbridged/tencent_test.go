@@ -15,7 +15,6 @@ import (
 	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/configs"
 	"smppbridge/smpp"
-	"smppbridge/smpp/smpptest"
 	"smppbridge/store"
 )
 
@@ -64,10 +63,8 @@ func tencentCallbackURL(s *system) string {
 }
 
 func TestTencentCarriesCodesAlone(t *testing.T) {
-	t.Parallel()
 	for _, pull := range []bool{false, true} {
-		t.Run(fmt.Sprint("pull ", pull), func(t *testing.T) {
-			t.Parallel()
+		runInFakeTime(t, fmt.Sprint("pull ", pull), func(t *testing.T) {
 			unreachable := fmt.Sprintf("routes:\n  - {name: alibaba, endpoint: %q, plain: true}", freeAddr(t))
 			s, sim := startTencentSystem(t, "routes:", unreachable, "pull: false", fmt.Sprint("pull: ", pull))
 			if !pull {
@@ -93,13 +90,14 @@ func TestTencentCarriesCodesAlone(t *testing.T) {
 }
 
 func TestTencentCatalogShowsAMissingTemplate(t *testing.T) {
-	t.Parallel()
-	s, _ := startTencentSystem(t, `"1000002"`, `"999"`)
-	s.eventually("/v1/catalog shows that one template of the policy is missing at Tencent", func() bool {
-		accounts := decoded[adminapi.Catalogs](s, "/v1/catalog").Accounts
-		return len(accounts) == 1 && len(accounts[0].Templates) == 3 && len(accounts[0].Lacking.Templates) == 1
+	inFakeTime(t, func(t *testing.T) {
+		s, _ := startTencentSystem(t, `"1000002"`, `"999"`)
+		s.eventually("/v1/catalog shows that one template of the policy is missing at Tencent", func() bool {
+			accounts := decoded[adminapi.Catalogs](s, "/v1/catalog").Accounts
+			return len(accounts) == 1 && len(accounts[0].Templates) == 3 && len(accounts[0].Lacking.Templates) == 1
+		})
+		userAt(t, s.HTTPAddr.String()).browse(200, "/templates").shows("!Carrier registration")
 	})
-	userAt(t, s.HTTPAddr.String()).browse(200, "/templates").shows("!Carrier registration")
 }
 
 // The test runs the manual's two YAML examples for Tencent Cloud, a node configuration
@@ -125,26 +123,27 @@ func TestTencentOnlyNodeFromTheManual(t *testing.T) {
 	s.opts.Policy = []byte(example(2, "credentials: tencent", fmt.Sprintf("credentials: default, endpoint: %q, plain: true", tencent.addr)))
 	s.startProcess(dir, example(1, "  tencent:", "  default:"))
 	tencent.pushTo("http://" + s.opts.Callback.Listen + "/callback/" + callbackSecret)
-	c := &client{ESME: smpptest.Dial(t, s.opts.SMPP.Listen), t: t}
+	c := &client{ESME: dialESME(t, s.opts.SMPP.Listen), t: t}
 	c.Timeout = waitTimeout
 	c.MustBind(smpp.Transceiver, "bank", password)
 	want(t, "receipt state", c.receipt(c.mustSubmit(phone, tencentCodeText)).State, smpp.StateDelivered)
 }
 
 func TestTencentLostAnswerIsQueriedAfterARestart(t *testing.T) {
-	t.Parallel()
-	s, sim := startTencentSystem(t)
-	want(t, "error of SetFaults", sim.SetFaults(aliyunsim.Faults{
-		{Kind: aliyunsim.FaultDrop, Executed: true}, {Kind: aliyunsim.FaultBlackHole, Action: "PullSmsSendStatusByPhoneNumber"},
-	}), nil)
-	id := s.bind("bank", smpp.Transmitter).mustSubmit(phone, tencentCodeText)
-	s.eventually("the message is uncertain", func() bool { return s.state(id) == store.StateUncertain })
-	s.hangUp()
-	s.stop()
-	want(t, "error of SetFaults", sim.SetFaults(nil), nil)
-	s.start()
-	want(t, "receipt state", s.bind("bank", smpp.Transceiver).receipt(id).State, smpp.StateDelivered)
-	want(t, "SMS sent", len(sim.Ledger()), 1)
+	inFakeTime(t, func(t *testing.T) {
+		s, sim := startTencentSystem(t)
+		want(t, "error of SetFaults", sim.SetFaults(aliyunsim.Faults{
+			{Kind: aliyunsim.FaultDrop, Executed: true}, {Kind: aliyunsim.FaultBlackHole, Action: "PullSmsSendStatusByPhoneNumber"},
+		}), nil)
+		id := s.bind("bank", smpp.Transmitter).mustSubmit(phone, tencentCodeText)
+		s.eventually("the message is uncertain", func() bool { return s.state(id) == store.StateUncertain })
+		s.hangUp()
+		s.stop()
+		want(t, "error of SetFaults", sim.SetFaults(nil), nil)
+		s.start()
+		want(t, "receipt state", s.bind("bank", smpp.Transceiver).receipt(id).State, smpp.StateDelivered)
+		want(t, "SMS sent", len(sim.Ledger()), 1)
+	})
 }
 
 // The test submits messages while the simulator injects every kind of fault. Every message must
@@ -154,46 +153,47 @@ func TestTencentUnderAllFaults(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs with LONG=1")
 	}
-	t.Parallel()
-	s, sim := startTencentSystem(t, "pull: false", "pull: true", "timeout: 20s", "timeout: 5s")
-	sim.SetCallbackURL(tencentCallbackURL(s))
-	var faults aliyunsim.Faults
-	for _, kind := range tencentsim.FaultKinds() {
-		for _, executed := range []bool{true, false} {
-			faults = append(faults, aliyunsim.Fault{Kind: kind, Executed: executed, Probability: 0.015, Count: 1, JitterMS: 50})
+	inFakeTime(t, func(t *testing.T) {
+		s, sim := startTencentSystem(t, "pull: false", "pull: true", "timeout: 20s", "timeout: 5s")
+		sim.SetCallbackURL(tencentCallbackURL(s))
+		var faults aliyunsim.Faults
+		for _, kind := range tencentsim.FaultKinds() {
+			for _, executed := range []bool{true, false} {
+				faults = append(faults, aliyunsim.Fault{Kind: kind, Executed: executed, Probability: 0.015, Count: 1, JitterMS: 50})
+			}
 		}
-	}
-	want(t, "error of SetFaults", sim.SetFaults(faults), nil)
-	c, ids := s.bind("bank", smpp.Transceiver), map[string]string{}
-	for len(ids) < 300 || len(sim.Injected()) < len(tencentsim.FaultKinds()) {
-		if len(ids) == 20_000 {
-			t.Fatalf("faults = %v, want each kind", sim.Injected())
+		want(t, "error of SetFaults", sim.SetFaults(faults), nil)
+		c, ids := s.bind("bank", smpp.Transceiver), map[string]string{}
+		for len(ids) < 300 || len(sim.Injected()) < len(tencentsim.FaultKinds()) {
+			if len(ids) == 20_000 {
+				t.Fatalf("faults = %v, want each kind", sim.Injected())
+			}
+			to := fmt.Sprintf("139%08d", len(ids))
+			ids["+86"+to] = c.mustSubmit(to, tencentCodeText)
+			wait(t, t.Context(), 5*time.Millisecond)
 		}
-		to := fmt.Sprintf("139%08d", len(ids))
-		ids["+86"+to] = c.mustSubmit(to, tencentCodeText)
-		wait(t, t.Context(), 5*time.Millisecond)
-	}
-	for _, id := range ids {
-		c.receipt(id)
-	}
-	sent := map[string]int{}
-	for _, sms := range sim.Ledger() {
-		sent[sms.Phone]++
-	}
-	unknown := 0
-	for to, id := range ids {
-		switch state := c.receipt(id).State; {
-		case state == smpp.StateUnknown && sent[to] == 0:
-			unknown++
-		case state != smpp.StateDelivered || sent[to] != 1:
-			t.Errorf("message %s: receipt state = %v, SMS sent = %d; want DELIVRD and 1, or UNKNOWN and 0", id, state, sent[to])
+		for _, id := range ids {
+			c.receipt(id)
 		}
-	}
-	// At most 13 API calls can be lost before Tencent executes them. The faults black_hole and
-	// idle_close can each lose two. Nine other faults can each lose one.
-	if unknown == 0 || unknown > 13 {
-		t.Errorf("got %d receipts with the state UNKNOWN, want 1 to 13", unknown)
-	}
-	want(t, "the log mentions carrier registrations", strings.Contains(s.logs.String(), "carrier registrations"), false)
-	t.Logf("messages = %d, UNKNOWN receipts = %d, faults = %v", len(ids), unknown, sim.Injected())
+		sent := map[string]int{}
+		for _, sms := range sim.Ledger() {
+			sent[sms.Phone]++
+		}
+		unknown := 0
+		for to, id := range ids {
+			switch state := c.receipt(id).State; {
+			case state == smpp.StateUnknown && sent[to] == 0:
+				unknown++
+			case state != smpp.StateDelivered || sent[to] != 1:
+				t.Errorf("message %s: receipt state = %v, SMS sent = %d; want DELIVRD and 1, or UNKNOWN and 0", id, state, sent[to])
+			}
+		}
+		// At most 13 API calls can be lost before Tencent executes them. The faults black_hole and
+		// idle_close can each lose two. Nine other faults can each lose one.
+		if unknown == 0 || unknown > 13 {
+			t.Errorf("got %d receipts with the state UNKNOWN, want 1 to 13", unknown)
+		}
+		want(t, "the log mentions carrier registrations", strings.Contains(s.logs.String(), "carrier registrations"), false)
+		t.Logf("messages = %d, UNKNOWN receipts = %d, faults = %v", len(ids), unknown, sim.Injected())
+	})
 }

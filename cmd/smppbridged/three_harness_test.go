@@ -44,7 +44,9 @@ func prepareThreeAt(t *testing.T, sim *aliyunsim.Server, addr string, change ...
 		// The node advertises a host name, but listens on an IP address.
 		s.opts.Cluster.Advertise = strings.Replace(s.opts.Cluster.Listen, "127.0.0.1", "localhost", 1)
 		s.opts.Cluster.Bootstrap = i == 0
-		s.opts.RaftTimeout = 2 * time.Second // A long timeout prevents unwanted elections on a busy machine.
+		if current.Load() == nil {
+			s.opts.RaftTimeout = 2 * time.Second // In real time, the tests that run in parallel can stall a node.
+		}
 		s.endWithTest()
 		f.nodes = append(f.nodes, s)
 	}
@@ -90,15 +92,21 @@ func (f *testCluster) startWithProcess() (killLeader func()) {
 		f.awaitStart(n, started)
 	}
 	return func() {
-		s.eventually("n1 is the leader", func() bool {
-			if s.Cluster.LeaderID() != "n1" {
-				s.ask(http.MethodPost, "/v1/cluster/transfer", `{"node":"n1"}`)
-			}
-			return s.Cluster.LeaderID() == "n1"
-		})
+		s.moveLeadershipTo("n1")
 		want(t, "kill error", process.Process.Kill(), nil)
 		_ = process.Wait()
 	}
+}
+
+// moveLeadershipTo prepares a fault of the leader in real time, where any node may have been elected.
+func (s *system) moveLeadershipTo(id string) {
+	s.t.Helper()
+	s.eventually(id+" is the leader", func() bool {
+		if s.Cluster.LeaderID() != id {
+			s.ask(http.MethodPost, "/v1/cluster/transfer", fmt.Sprintf(`{"node":%q}`, id))
+		}
+		return s.Cluster.LeaderID() == id
+	})
 }
 
 // A result holds the return values of the function start.

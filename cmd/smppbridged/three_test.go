@@ -4,13 +4,10 @@ import (
 	"fmt"
 	"net"
 	"net/http"
-	"slices"
 	"strings"
 	"testing"
 
-	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/smpp"
-	"smppbridge/smpp/smpptest"
 	"smppbridge/store"
 )
 
@@ -19,35 +16,23 @@ import (
 
 // Three nodes act as one system. It does not matter which node an ESME binds to.
 func TestThreeNodes(t *testing.T) {
-	t.Parallel()
-	f := startThree(t)
-	t.Run("one cluster", func(t *testing.T) { f.testOneCluster(t) })
-	t.Run("receipts reach a bind on another node", func(t *testing.T) { f.testReceiptsAnywhere(t) })
-	t.Run("pause", func(t *testing.T) { f.testPause(t) })
-	t.Run("snapshot", func(t *testing.T) { f.testSnapshot(t) })
-	t.Run("refusals", func(t *testing.T) { f.testClusterRefusals(t) })
+	inFakeTime(t, func(t *testing.T) {
+		f := startThree(t)
+		subtest(t, "one cluster", func(t *testing.T) { f.testOneCluster(t) })
+		subtest(t, "receipts reach a bind on another node", func(t *testing.T) { f.testReceiptsAnywhere(t) })
+		subtest(t, "pause", func(t *testing.T) { f.testPause(t) })
+		subtest(t, "snapshot", func(t *testing.T) { f.testSnapshot(t) })
+		subtest(t, "refusals", func(t *testing.T) { f.testClusterRefusals(t) })
+	})
 }
 
 func (f *testCluster) testOneCluster(t *testing.T) {
-	// On a busy machine, a node can briefly lose contact with the leader at any time. So the
-	// test polls until all nodes report a healthy cluster, and saves these responses. The
-	// checks below use the saved responses.
-	docs := make(map[*system]adminapi.Cluster)
-	f.nodes[0].eventually("all nodes know the leader and the three voters", func() bool {
-		leader := f.nodes[0].clusterDoc().Leader
-		return leader != "" && !slices.ContainsFunc(f.nodes, func(s *system) bool {
-			d := s.clusterDoc()
-			docs[s] = d
-			return d.Leader != leader || !d.InTouch || d.Ready != "ready" || len(d.Members) != 3 ||
-				slices.ContainsFunc(d.Members, func(m adminapi.Member) bool { return !m.Voter })
-		})
-	})
-	first := docs[f.nodes[0]]
-	if first.ClusterID == "" || first.Epoch != 1 || len(first.Lineage) != 8 || first.Supported != store.Version || first.Term == 0 {
+	first := f.nodes[0].clusterDoc()
+	if first.Leader == "" || first.ClusterID == "" || first.Epoch != 1 || len(first.Lineage) != 8 || first.Supported != store.Version || first.Term == 0 {
 		t.Errorf("unexpected /v1/cluster response from the first node: %+v", first)
 	}
 	for _, s := range f.nodes {
-		d := docs[s]
+		d := s.clusterDoc()
 		want(t, "node", d.Node, s.opts.NodeID)
 		want(t, "addr", d.Addr, s.opts.Cluster.Advertise)
 		want(t, "ready", d.Ready, "ready")
@@ -102,7 +87,7 @@ func (f *testCluster) testBindLimit(t *testing.T) {
 		go staysAlive(f.nodes[i%3].bind("test", smpp.Receiver).Conn()) // This goroutine exits when the connection closes.
 	}
 	for _, s := range f.nodes {
-		e := smpptest.Dial(t, s.SMPPAddr.String())
+		e := dialESME(t, s.SMPPAddr.String())
 		if st := e.Bind(smpp.Receiver, "test", password); st == smpp.StatusOK {
 			t.Errorf("%s accepted a sixth bind", s.opts.NodeID)
 		}

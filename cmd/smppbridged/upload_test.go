@@ -58,132 +58,138 @@ func TestConsoleTakesTheOldSystemsTexts(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs with LONG=1")
 	}
-	t.Parallel()
-	s := startSystem(t)
-	c := userAt(t, s.HTTPAddr.String())
-	file := "三月\n手机,内容,<u>备注\n" + strings.Repeat(phone+","+codeText+",private\n", 2000)
-	c.upload(303, file).leadsTo(textsPath)
-	c.browse(200, textsPath).shows("has 2,000 texts", "column 2 <b>内容", "skipped titles", `id="answer"`, "delete these texts on", "!<u>", "!estimate")
-	want(t, "the upload has another column", strings.Contains(fmt.Sprint(s.uploaded()), "private"), false)
+	inFakeTime(t, func(t *testing.T) {
+		s := startSystem(t)
+		c := userAt(t, s.HTTPAddr.String())
+		file := "三月\n手机,内容,<u>备注\n" + strings.Repeat(phone+","+codeText+",private\n", 2000)
+		c.upload(303, file).leadsTo(textsPath)
+		c.browse(200, textsPath).shows("has 2,000 texts", "column 2 <b>内容", "skipped titles", `id="answer"`, "delete these texts on", "!<u>", "!estimate")
+		want(t, "the upload has another column", strings.Contains(fmt.Sprint(s.uploaded()), "private"), false)
 
-	chinese := c.with("Accept-Language", "zh")
-	chinese.upload(400, "PK\x03\x04").shows("文件已损坏", "已上传 2,000 条", "!技术详情", "!skipped")
-	c.upload(400, file, "texts", "private").shows("Either choose")
-	c.upload(400, "").shows("Either choose")
-	c.upload(303, file, "column", " ３ ")
-	want(t, "text of the chosen column", s.uploaded().Texts[0], "private")
-	c.upload(303, "", "texts", strings.Repeat(codeText+"\r\n", 20_001))
-	c.browse(200, textsPath).shows("has 20,001 texts", "20,000 of them are kept", "99.9%", "(estimate)", "!100.0%", "!You can switch", "Pasted")
-	want(t, "files after replacing", len(s.uploadFiles()), 1)
+		chinese := c.with("Accept-Language", "zh")
+		chinese.upload(400, "PK\x03\x04").shows("文件已损坏", "已上传 2,000 条", "!技术详情", "!skipped")
+		c.upload(400, file, "texts", "private").shows("Either choose")
+		c.upload(400, "").shows("Either choose")
+		c.upload(303, file, "column", " ３ ")
+		want(t, "text of the chosen column", s.uploaded().Texts[0], "private")
+		c.upload(303, "", "texts", strings.Repeat(codeText+"\r\n", 20_001))
+		c.browse(200, textsPath).shows("has 20,001 texts", "20,000 of them are kept", "99.9%", "(estimate)", "!100.0%", "!You can switch", "Pasted")
+		want(t, "files after replacing", len(s.uploadFiles()), 1)
 
-	c.browse(200, textsPath).submit(200, "Collect texts")
-	s.bind("otp", smpp.Transmitter).submit(phone, "private")
-	c.browse(200, textsPath).shows(`data-texts="20001"`, "?from=sample")
-	c.browse(200, textsPath+"?from=sample").shows("The sample has 1 text", `!data-texts="20001"`)
-	want(t, "SMS", len(s.sim.Ledger()), 0)
+		c.browse(200, textsPath).submit(200, "Collect texts")
+		s.bind("otp", smpp.Transmitter).submit(phone, "private")
+		c.browse(200, textsPath).shows(`data-texts="20001"`, "?from=sample")
+		c.browse(200, textsPath+"?from=sample").shows("The sample has 1 text", `!data-texts="20001"`)
+		want(t, "SMS", len(s.sim.Ledger()), 0)
 
-	_, operator := s.addStaff()
-	operator.upload(403, "private")
-	operator.browse(403, textsPath+"/upload/delete", "", "")
-	operator.browse(200, textsPath).shows("An admin can upload", "!20,001")
-	c.as(rootOf(s).add("chief", "admin", true)).browse(200, textsPath).submit(303, "Delete the upload")
-	want(t, "files after deleting", len(s.uploadFiles()), 0)
-	operator.browse(200, "/audit?since=1h").shows("Upload texts", "Read uploaded texts", "Delete uploaded texts", "!三月", "!471153")
+		_, operator := s.addStaff()
+		operator.upload(403, "private")
+		operator.browse(403, textsPath+"/upload/delete", "", "")
+		operator.browse(200, textsPath).shows("An admin can upload", "!20,001")
+		c.as(rootOf(s).add("chief", "admin", true)).browse(200, textsPath).submit(303, "Delete the upload")
+		want(t, "files after deleting", len(s.uploadFiles()), 0)
+		operator.browse(200, "/audit?since=1h").shows("Upload texts", "Read uploaded texts", "Delete uploaded texts", "!三月", "!471153")
+	})
 }
 
 func TestDoubtsStandAboveTheAnswer(t *testing.T) {
-	t.Parallel()
-	c := userAt(t, startSystem(t).HTTPAddr.String())
-	c.upload(303, "短信内容,总条数,分段序号\n尾号****已扣款,1,1\n<u>王伟的门禁码,2,1\n是481516,2,2\n半条,2,1\n")
-	page := c.browse(200, textsPath)
-	page.shows("&lt;u&gt;王伟的门禁码是*", "can have customers", "!481516")
-	top, _, _ := strings.Cut(page.html, `id="answer"`)
-	for _, doubt := range []string{"1 text has asterisks", "other parts are missing: 1"} {
-		want(t, "above the answer: "+doubt, strings.Contains(top, doubt), true)
-	}
+	inFakeTime(t, func(t *testing.T) {
+		c := userAt(t, startSystem(t).HTTPAddr.String())
+		c.upload(303, "短信内容,总条数,分段序号\n尾号****已扣款,1,1\n<u>王伟的门禁码,2,1\n是481516,2,2\n半条,2,1\n")
+		page := c.browse(200, textsPath)
+		page.shows("&lt;u&gt;王伟的门禁码是*", "can have customers", "!481516")
+		top, _, _ := strings.Cut(page.html, `id="answer"`)
+		for _, doubt := range []string{"1 text has asterisks", "other parts are missing: 1"} {
+			want(t, "above the answer: "+doubt, strings.Contains(top, doubt), true)
+		}
+	})
 }
 
 func TestUploadOnThreeNodes(t *testing.T) {
-	t.Parallel()
-	f := startThree(t)
-	leader, absent := f.leader()
-	whileAbsent := func(request string) {
-		absent.stop()
-		rootOf(f.awaitLeader()).expect(200, request)
-		f.awaitStart(absent, absent.startLater())
-	}
-	var large strings.Builder // needs several pieces
-	for range 10_000 {
-		fmt.Fprintln(&large, rand.Text(), rand.Text())
-	}
-	rootOf(absent).expect(200, "PUT "+uploadPath+" "+large.String())
-	for _, s := range f.nodes {
-		s.eventually("each node has a copy", func() bool { return len(s.uploadFiles()) == 1 })
-	}
-	if err := os.Truncate(leader.uploadFiles()[0], 100); err != nil {
-		t.Fatal(err)
-	}
-	want(t, "texts on a node with a damaged copy", len(leader.uploaded().Texts), 10_000)
+	inFakeTime(t, func(t *testing.T) {
+		f := startThree(t)
+		leader, absent := f.leader()
+		whileAbsent := func(request string) {
+			absent.stop()
+			rootOf(f.awaitLeader()).expect(200, request)
+			f.awaitStart(absent, absent.startLater())
+		}
+		var large strings.Builder // needs several pieces
+		for range 10_000 {
+			fmt.Fprintln(&large, rand.Text(), rand.Text())
+		}
+		rootOf(absent).expect(200, "PUT "+uploadPath+" "+large.String())
+		for _, s := range f.nodes {
+			s.eventually("each node has a copy", func() bool { return len(s.uploadFiles()) == 1 })
+		}
+		if err := os.Truncate(leader.uploadFiles()[0], 100); err != nil {
+			t.Fatal(err)
+		}
+		want(t, "texts on a node with a damaged copy", len(leader.uploaded().Texts), 10_000)
 
-	first := absent.uploadFiles()[0]
-	whileAbsent("PUT " + uploadPath + " private")
-	want(t, "texts on a node that missed the replacement", absent.uploaded().Total, 1)
-	absent.eventually("it deletes the first file", func() bool { return !slices.Contains(absent.uploadFiles(), first) })
+		first := absent.uploadFiles()[0]
+		whileAbsent("PUT " + uploadPath + " private")
+		want(t, "texts on a node that missed the replacement", absent.uploaded().Total, 1)
+		absent.eventually("it deletes the first file", func() bool { return !slices.Contains(absent.uploadFiles(), first) })
 
-	whileAbsent("DELETE " + uploadPath)
-	rootOf(absent).expect(404, "GET "+uploadPath)
-	for _, s := range f.nodes {
-		s.eventually("no copy is left", func() bool { return len(s.uploadFiles()) == 0 })
-	}
+		whileAbsent("DELETE " + uploadPath)
+		rootOf(absent).expect(404, "GET "+uploadPath)
+		for _, s := range f.nodes {
+			s.eventually("no copy is left", func() bool { return len(s.uploadFiles()) == 0 })
+		}
+	})
 }
 
 func TestUploadExpires(t *testing.T) {
-	t.Parallel()
-	s := startSystem(t)
-	rootOf(s).expect(200, "PUT "+uploadPath+" private")
-	s.restart()
-	u := s.uploaded()
-	want(t, "texts after a restart", u.Kept, 1)
-	want(t, "time to the deletion", u.Expires.Sub(u.At).Round(time.Hour), 35*24*time.Hour)
+	inFakeTime(t, func(t *testing.T) {
+		s := startSystem(t)
+		rootOf(s).expect(200, "PUT "+uploadPath+" private")
+		s.restart()
+		u := s.uploaded()
+		want(t, "texts after a restart", u.Kept, 1)
+		want(t, "time to the deletion", u.Expires.Sub(u.At).Round(time.Hour), 35*24*time.Hour)
 
-	// A node distrusts a clock that jumps, so the record ages instead.
-	aged := fmt.Appendf(nil, `{"account":"otp","policy":1,"expires":%q}`, u.At.Format(time.RFC3339))
-	_, err := s.Cluster.Propose(t.Context(), &store.Put{Items: []store.PutItem{{Space: "uploads", Key: filepath.Base(s.uploadFiles()[0]), Value: aged}}})
-	if err != nil {
-		t.Fatal(err)
-	}
-	rootOf(s).expect(404, "GET "+uploadPath)
-	s.eventually("the file and the record are gone", func() bool { return len(s.uploadFiles())+s.Store.RecordCount("uploads") == 0 })
+		// A node distrusts a clock that jumps, so the record ages instead.
+		aged := fmt.Appendf(nil, `{"account":"otp","policy":1,"expires":%q}`, u.At.Format(time.RFC3339))
+		_, err := s.Cluster.Propose(t.Context(), &store.Put{Items: []store.PutItem{{Space: "uploads", Key: filepath.Base(s.uploadFiles()[0]), Value: aged}}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		rootOf(s).expect(404, "GET "+uploadPath)
+		s.eventually("the file and the record are gone", func() bool { return len(s.uploadFiles())+s.Store.RecordCount("uploads") == 0 })
+	})
 }
 
 func TestUploadEndsWithItsAccount(t *testing.T) {
-	t.Parallel()
-	s := startSystem(t)
-	root := rootOf(s)
-	root.expect(404, "PUT /v1/accounts/his/upload private")
-	root.expect(200, `POST /v1/accounts {"account":"his"}`, "PUT /v1/accounts/his/upload private", "PUT "+uploadPath+" private")
-	root.expect(200, "POST /v1/accounts/his/remove {}", `POST /v1/accounts {"account":"his"}`)
-	root.expect(404, "GET /v1/accounts/his/upload")
-	s.eventually("its file is deleted", func() bool { return len(s.uploadFiles()) == 1 })
-	want(t, "texts of another account", s.uploaded().Kept, 1)
+	inFakeTime(t, func(t *testing.T) {
+		s := startSystem(t)
+		root := rootOf(s)
+		root.expect(404, "PUT /v1/accounts/his/upload private")
+		root.expect(200, `POST /v1/accounts {"account":"his"}`, "PUT /v1/accounts/his/upload private", "PUT "+uploadPath+" private")
+		root.expect(200, "POST /v1/accounts/his/remove {}", `POST /v1/accounts {"account":"his"}`)
+		root.expect(404, "GET /v1/accounts/his/upload")
+		s.eventually("its file is deleted", func() bool { return len(s.uploadFiles()) == 1 })
+		want(t, "texts of another account", s.uploaded().Kept, 1)
+	})
 }
 
 func TestUploadWithoutItsFolder(t *testing.T) {
-	t.Parallel()
-	s := startSystem(t)
-	c, dir := userAt(t, s.HTTPAddr.String()), filepath.Join(s.opts.DataDir, "uploads")
-	c.upload(303, "private")
-	want(t, "a backup has the text", strings.Contains(c.expect(200, "GET /v1/cluster/snapshot").body, "private"), false)
-	s.stop()
-	if err := errors.Join(os.Rename(dir, dir+".away"), os.WriteFile(dir, nil, 0o600)); err != nil {
-		t.Fatal(err)
-	}
-	s.start()
-	userAt(t, s.HTTPAddr.String()).upload(507, "one\ntwo").shows("nothing has changed", "No node that answers has")
-	s.stop()
-	if err := errors.Join(os.Remove(dir), os.Rename(dir+".away", dir)); err != nil {
-		t.Fatal(err)
-	}
-	s.start()
-	want(t, "texts of the earlier upload", s.uploaded().Total, 1)
+	inFakeTime(t, func(t *testing.T) {
+		s := startSystem(t)
+		c, dir := userAt(t, s.HTTPAddr.String()), filepath.Join(s.opts.DataDir, "uploads")
+		c.upload(303, "private")
+		want(t, "a backup has the text", strings.Contains(c.expect(200, "GET /v1/cluster/snapshot").body, "private"), false)
+		s.stop()
+		if err := errors.Join(os.Rename(dir, dir+".away"), os.WriteFile(dir, nil, 0o600)); err != nil {
+			t.Fatal(err)
+		}
+		s.start()
+		userAt(t, s.HTTPAddr.String()).upload(507, "one\ntwo").shows("nothing has changed", "No node that answers has")
+		s.stop()
+		if err := errors.Join(os.Remove(dir), os.Rename(dir+".away", dir)); err != nil {
+			t.Fatal(err)
+		}
+		s.start()
+		want(t, "texts of the earlier upload", s.uploaded().Total, 1)
+	})
 }

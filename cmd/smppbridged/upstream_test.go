@@ -64,12 +64,11 @@ func startChain(t *testing.T, account string, secure bool, long string) *chain {
 // The node sends messages through an upstream message centre, which assigns its own ids. The
 // ESME's receipts must still have the message_id that the node assigned.
 func TestByAnotherCentre(t *testing.T) {
-	t.Parallel()
 	for _, tt := range []struct {
 		secure bool
 		long   string
 	}{{false, configs.LongParts}, {true, configs.LongPayload}} {
-		t.Run(fmt.Sprintf("tls %v, long texts in %s", tt.secure, tt.long), func(t *testing.T) {
+		runInFakeTime(t, fmt.Sprintf("tls %v, long texts in %s", tt.secure, tt.long), func(t *testing.T) {
 			c := startChain(t, "test", tt.secure, tt.long)
 			e := c.node.bind("test", smpp.Transceiver)
 			for _, text := range []string{"private hello", "您的快递已到", strings.Repeat("很长的通知", 60)} {
@@ -108,78 +107,81 @@ func withPayload(t *testing.T, text string) func(*smpp.SubmitSM) {
 // use only the centre, so its messages wait. When the centre is back, both accounts use it
 // again.
 func TestCentreIsAway(t *testing.T) {
-	t.Parallel()
-	c := startChain(t, "test", false, configs.LongParts)
-	e, only := c.node.bind("test", smpp.Transceiver), c.node.bind("bound", smpp.Transceiver)
-	want(t, "receipt state before the outage", e.receipt(e.mustSubmit("13912345678", "one")).State, smpp.StateDelivered)
-	want(t, "SMS sent through the message centre", c.centre.smsCount(phone), 1)
-	addr := c.centre.SMPPAddr.String()
-	c.centre.hangUp()
-	c.centre.stop()
-	for range 3 {
-		want(t, "receipt state during the outage", e.receipt(e.mustSubmit("13912345678", "two")).State, smpp.StateDelivered)
-	}
-	want(t, "SMS sent through the fallback route", c.node.smsCount(phone), 3)
-	waits := only.mustSubmit("13912345678", "three")
-	c.centre.opts.SMPP.Listen = addr
-	c.centre.start()
-	want(t, "receipt state after the outage", only.receipt(waits).State, smpp.StateDelivered)
-	c.node.eventually("messages use the message centre again", func() bool {
-		before := c.centre.smsCount(phone)
-		e.receipt(e.mustSubmit("13912345678", "four"))
-		return c.centre.smsCount(phone) > before
+	inFakeTime(t, func(t *testing.T) {
+		c := startChain(t, "test", false, configs.LongParts)
+		e, only := c.node.bind("test", smpp.Transceiver), c.node.bind("bound", smpp.Transceiver)
+		want(t, "receipt state before the outage", e.receipt(e.mustSubmit("13912345678", "one")).State, smpp.StateDelivered)
+		want(t, "SMS sent through the message centre", c.centre.smsCount(phone), 1)
+		addr := c.centre.SMPPAddr.String()
+		c.centre.hangUp()
+		c.centre.stop()
+		for range 3 {
+			want(t, "receipt state during the outage", e.receipt(e.mustSubmit("13912345678", "two")).State, smpp.StateDelivered)
+		}
+		want(t, "SMS sent through the fallback route", c.node.smsCount(phone), 3)
+		waits := only.mustSubmit("13912345678", "three")
+		c.centre.opts.SMPP.Listen = addr
+		c.centre.start()
+		want(t, "receipt state after the outage", only.receipt(waits).State, smpp.StateDelivered)
+		c.node.eventually("messages use the message centre again", func() bool {
+			before := c.centre.smsCount(phone)
+			e.receipt(e.mustSubmit("13912345678", "four"))
+			return c.centre.smsCount(phone) > before
+		})
 	})
 }
 
 // If the message centre returns a permanent error, the node rejects the message and tries no
 // other route.
 func TestCentreRefuses(t *testing.T) {
-	t.Parallel()
-	c := startChain(t, "otp", false, configs.LongParts)
-	e := c.node.bind("test", smpp.Transceiver)
-	// The node binds to the centre as "otp". That account may send only one-time codes.
-	id := e.mustSubmit("13912345678", "private hello")
-	r := e.receipt(id)
-	want(t, "receipt state", r.State, smpp.StateRejected)
-	want(t, "err field of the receipt", r.Err, "031")
-	want(t, "SMS sent", c.centre.smsCount(phone)+c.node.smsCount(phone), 0)
+	inFakeTime(t, func(t *testing.T) {
+		c := startChain(t, "otp", false, configs.LongParts)
+		e := c.node.bind("test", smpp.Transceiver)
+		// The node binds to the centre as "otp". That account may send only one-time codes.
+		id := e.mustSubmit("13912345678", "private hello")
+		r := e.receipt(id)
+		want(t, "receipt state", r.State, smpp.StateRejected)
+		want(t, "err field of the receipt", r.Err, "031")
+		want(t, "SMS sent", c.centre.smsCount(phone)+c.node.smsCount(phone), 0)
+	})
 }
 
 // Only the leader binds to the message centre. After a leader change, the new leader sends the
 // messages and receives their receipts.
 func TestBindsWithTheLeader(t *testing.T) {
-	t.Parallel()
-	change, _ := withTLS(t, t.TempDir())
-	centre := startSystem(t, change)
-	file := filepath.Join(t.TempDir(), "login")
-	write(t, file, "test\n"+password+"\n")
-	login, err := upstream.FromFile(file, "")
-	if err != nil {
-		t.Fatal(err)
-	}
-	f := startThree(t, func(o *node.Options) {
-		o.Logins = map[string]*upstream.Credentials{"centre": login}
-		o.Policy = []byte(strings.NewReplacer("CENTRE", centre.SMPPAddr.String(), "ENDPOINT", "127.0.0.1:1", "HASH", hashOf(t, password),
-			"TLS", "false", "LONG", "parts").Replace(upstreamPolicy))
+	inFakeTime(t, func(t *testing.T) {
+		change, _ := withTLS(t, t.TempDir())
+		centre := startSystem(t, change)
+		file := filepath.Join(t.TempDir(), "login")
+		write(t, file, "test\n"+password+"\n")
+		login, err := upstream.FromFile(file, "")
+		if err != nil {
+			t.Fatal(err)
+		}
+		f := startThree(t, func(o *node.Options) {
+			o.Logins = map[string]*upstream.Credentials{"centre": login}
+			o.Policy = []byte(strings.NewReplacer("CENTRE", centre.SMPPAddr.String(), "ENDPOINT", "127.0.0.1:1", "HASH", hashOf(t, password),
+				"TLS", "false", "LONG", "parts").Replace(upstreamPolicy))
+		})
+		leader, other := f.leader()
+		e := other.bind("bound", smpp.Transceiver)
+		want(t, "state of the message before the handover", e.receipt(e.mustSubmit("13912345678", "one")).State, smpp.StateDelivered)
+		bound := func() int { return len(centre.Store.Binds("test")) }
+		want(t, "binds", bound(), 1)
+		f.handOver()
+		leader.eventually("the new leader is bound, and the old one is not", func() bool {
+			next, _ := f.leader() // The centre's count alone can still be that of the old bind.
+			return next.Upstream.Bound("centre") && !leader.Upstream.Bound("centre") && bound() == 1
+		})
+		id := e.mustSubmit("13912345678", "two")
+		want(t, "state of the message after the handover", e.receipt(id).State, smpp.StateDelivered)
+		n, err := store.ParseNumber(id)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if _, st, err := other.Store.Lookup(n); err != nil || st.Tries != 1 {
+			t.Errorf("attempts = %d, error = %v; want 1", st.Tries, err)
+		}
+		want(t, "SMS sent", centre.smsCount(phone), 2)
 	})
-	leader, other := f.leader()
-	e := other.bind("bound", smpp.Transceiver)
-	want(t, "state of the message before the handover", e.receipt(e.mustSubmit("13912345678", "one")).State, smpp.StateDelivered)
-	bound := func() int { return len(centre.Store.Binds("test")) }
-	want(t, "binds", bound(), 1)
-	f.handOver()
-	leader.eventually("the new leader is bound, and the old one is not", func() bool {
-		next, _ := f.leader() // The centre's count alone can still be that of the old bind.
-		return next.Upstream.Bound("centre") && !leader.Upstream.Bound("centre") && bound() == 1
-	})
-	id := e.mustSubmit("13912345678", "two")
-	want(t, "state of the message after the handover", e.receipt(id).State, smpp.StateDelivered)
-	n, err := store.ParseNumber(id)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if _, st, err := other.Store.Lookup(n); err != nil || st.Tries != 1 {
-		t.Errorf("attempts = %d, error = %v; want 1", st.Tries, err)
-	}
-	want(t, "SMS sent", centre.smsCount(phone), 2)
 }

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"net/http/httptest"
 	"slices"
 	"strings"
 	"sync"
@@ -38,7 +37,7 @@ type hookPost struct {
 
 func newHookReceiver(t *testing.T) *hookReceiver {
 	h := new(hookReceiver)
-	server := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+	server := serveHTTP(t, http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 		body, err := io.ReadAll(r.Body)
 		p := hookPost{r.Header, string(body), !h.down.Load()}
 		h.mu.Lock()
@@ -50,7 +49,6 @@ func newHookReceiver(t *testing.T) *hookReceiver {
 			panic(http.ErrAbortHandler)
 		}
 	}))
-	t.Cleanup(server.Close)
 	h.url = server.URL + "/sms?token=url-token"
 	return h
 }
@@ -99,58 +97,60 @@ func awaitFinding(s *system, text string) (findings string) {
 }
 
 func TestWebhookGetsResultsAndReplies(t *testing.T) {
-	t.Parallel()
-	h := newHookReceiver(t)
-	s := startSystem(t, h.option)
-	want(t, "the account report warns that no ESME is bound", strings.Contains(awaitFinding(s, "smppctl key new test"), "bound"), false)
-	key := newHookKey(s)
-	id := s.bind("test", smpp.Transmitter).mustSubmit(phone, "hello", func(m *smpp.SubmitSM) { m.RegisteredDelivery = 0 })
-	awaitSteps(s, id, "receipt")
-	posts := h.await(s, 1, fmt.Sprintf(`{"id":%q,"phone":%q,"state":"delivered"}`, id, phone), true)
-	want(t, "events", len(posts), 1)
-	want(t, "signature error", posts[0].verify(key), nil)
+	inFakeTime(t, func(t *testing.T) {
+		h := newHookReceiver(t)
+		s := startSystem(t, h.option)
+		want(t, "the account report warns that no ESME is bound", strings.Contains(awaitFinding(s, "smppctl key new test"), "bound"), false)
+		key := newHookKey(s)
+		id := s.bind("test", smpp.Transmitter).mustSubmit(phone, "hello", func(m *smpp.SubmitSM) { m.RegisteredDelivery = 0 })
+		awaitSteps(s, id, "receipt")
+		posts := h.await(s, 1, fmt.Sprintf(`{"id":%q,"phone":%q,"state":"delivered"}`, id, phone), true)
+		want(t, "events", len(posts), 1)
+		want(t, "signature error", posts[0].verify(key), nil)
 
-	s.mustRequest(http.MethodPost, "/v1/messages/redeliver", `{"id":"`+id+`"}`, http.StatusOK, nil)
-	again := h.await(s, 2, id, true)[1]
-	want(t, "the redelivered event has the same webhook-id", again.header.Get("webhook-id") == posts[0].header.Get("webhook-id"), false)
+		s.mustRequest(http.MethodPost, "/v1/messages/redeliver", `{"id":"`+id+`"}`, http.StatusOK, nil)
+		again := h.await(s, 2, id, true)[1]
+		want(t, "the redelivered event has the same webhook-id", again.header.Get("webhook-id") == posts[0].header.Get("webhook-id"), false)
 
-	second := newHookKey(s)
-	s.pushIncoming(fmt.Sprintf(`{"phone_number":%q,"send_time":"2017-09-01 08:00:00","content":"好","dest_code":"1234","sequence_id":1}`, phone))
-	reply := h.await(s, 1, "sms.received", true)[0]
-	want(t, "body", reply.body, `{"type":"sms.received","timestamp":"2017-09-01T00:00:00Z","data":{"phone":"`+phone+`","to":"1234","content":"好"}}`)
-	for _, k := range []string{key, second} {
-		want(t, "signature error", reply.verify(k), nil)
-		want(t, "the log contains a key", strings.Contains(s.logs.String(), strings.TrimPrefix(k, "whsec_")), false)
-	}
-	s.mustRequest(http.MethodDelete, "/v1/accounts/test/keys", "", http.StatusOK, nil)
-	awaitFinding(s, "has no key")
-	s.mustRequest(http.MethodPost, "/v1/accounts/nobody/keys", "", http.StatusNotFound, nil)
-	s.mustRequest(http.MethodDelete, "/v1/accounts/nobody/keys", "", http.StatusNotFound, nil)
+		second := newHookKey(s)
+		s.pushIncoming(fmt.Sprintf(`{"phone_number":%q,"send_time":"2017-09-01 08:00:00","content":"好","dest_code":"1234","sequence_id":1}`, phone))
+		reply := h.await(s, 1, "sms.received", true)[0]
+		want(t, "body", reply.body, `{"type":"sms.received","timestamp":"2017-09-01T00:00:00Z","data":{"phone":"`+phone+`","to":"1234","content":"好"}}`)
+		for _, k := range []string{key, second} {
+			want(t, "signature error", reply.verify(k), nil)
+			want(t, "the log contains a key", strings.Contains(s.logs.String(), strings.TrimPrefix(k, "whsec_")), false)
+		}
+		s.mustRequest(http.MethodDelete, "/v1/accounts/test/keys", "", http.StatusOK, nil)
+		awaitFinding(s, "has no key")
+		s.mustRequest(http.MethodPost, "/v1/accounts/nobody/keys", "", http.StatusNotFound, nil)
+		s.mustRequest(http.MethodDelete, "/v1/accounts/nobody/keys", "", http.StatusNotFound, nil)
+	})
 }
 
 func TestWebhookIsAddedAndRemoved(t *testing.T) {
-	t.Parallel()
-	h, s := newHookReceiver(t), startSystem(t)
-	original := s.opts.Policy
-	newHookKey(s)
-	c := s.bind("test", smpp.Transceiver)
-	c.receipt(c.mustSubmit(phone, "first"))
-	s.eventually("an empty outbox", func() bool { return s.Store.Figures().Outbox == 0 })
-	unanswered := s.bind("test", smpp.Transmitter).mustSubmit(phone, "second")
-	c.Expect(smpp.DeliverSMID)
-	reloadWith(s, h.addTo(original), true)
-	h.await(s, 1, unanswered, true)
+	inFakeTime(t, func(t *testing.T) {
+		h, s := newHookReceiver(t), startSystem(t)
+		original := s.opts.Policy
+		newHookKey(s)
+		c := s.bind("test", smpp.Transceiver)
+		c.receipt(c.mustSubmit(phone, "first"))
+		s.eventually("an empty outbox", func() bool { return s.Store.Figures().Outbox == 0 })
+		unanswered := s.bind("test", smpp.Transmitter).mustSubmit(phone, "second")
+		c.Expect(smpp.DeliverSMID)
+		reloadWith(s, h.addTo(original), true)
+		h.await(s, 1, unanswered, true)
 
-	h.down.Store(true)
-	id := s.bind("test", smpp.Transmitter).mustSubmit(phone, "third")
-	findings := awaitFinding(s, "to the webhook failed")
-	s.hangUp()
-	reloadWith(s, string(original), true)
-	s.eventually("the webhook and the old binds are gone", func() bool {
-		return s.PolicyInUse.Load().Accounts[0].Webhook == "" && len(s.Store.Binds("test")) == 0
+		h.down.Store(true)
+		id := s.bind("test", smpp.Transmitter).mustSubmit(phone, "third")
+		findings := awaitFinding(s, "to the webhook failed")
+		s.hangUp()
+		reloadWith(s, string(original), true)
+		s.eventually("the webhook and the old binds are gone", func() bool {
+			return s.PolicyInUse.Load().Accounts[0].Webhook == "" && len(s.Store.Binds("test")) == 0
+		})
+		s.bind("test", smpp.Receiver).receipt(id)
+		want(t, "the log or the account report contains the webhook URL", strings.Contains(s.logs.String()+findings, "url-token"), false)
 	})
-	s.bind("test", smpp.Receiver).receipt(id)
-	want(t, "the log or the account report contains the webhook URL", strings.Contains(s.logs.String()+findings, "url-token"), false)
 }
 
 func TestWebhookIsHiddenInPolicyDiff(t *testing.T) {

@@ -15,83 +15,87 @@ func requestOf(op *adminapi.Spec) string {
 }
 
 func TestOtherSitesReachNoOperationWithoutUsers(t *testing.T) {
-	t.Parallel()
-	guest := userAt(t, startSystem(t).HTTPAddr.String())
-	foreign := guest.with("Sec-Fetch-Site", "cross-site")
-	link, image := foreign.with("Sec-Fetch-Dest", "document"), foreign.with("Sec-Fetch-Dest", "image")
-	for _, op := range adminapi.Specs() {
-		if op.Role == adminapi.None && op.Method() == "GET" {
-			want(t, "status of a link to "+op.Pattern, link.try(requestOf(op)).code, guest.try(requestOf(op)).code)
-			continue
+	inFakeTime(t, func(t *testing.T) {
+		guest := userAt(t, startSystem(t).HTTPAddr.String())
+		foreign := guest.with("Sec-Fetch-Site", "cross-site")
+		link, image := foreign.with("Sec-Fetch-Dest", "document"), foreign.with("Sec-Fetch-Dest", "image")
+		for _, op := range adminapi.Specs() {
+			if op.Role == adminapi.None && op.Method() == "GET" {
+				want(t, "status of a link to "+op.Pattern, link.try(requestOf(op)).code, guest.try(requestOf(op)).code)
+				continue
+			}
+			for _, c := range []userClient{link, image, guest.with("Origin", "http://other.example")} {
+				c.expect(403, requestOf(op))
+			}
 		}
-		for _, c := range []userClient{link, image, guest.with("Origin", "http://other.example")} {
-			c.expect(403, requestOf(op))
-		}
-	}
-	link.expect(200, "GET /", "GET /messages")
-	image.expect(403, "GET /", "GET /messages/export.csv")
+		link.expect(200, "GET /", "GET /messages")
+		image.expect(403, "GET /", "GET /messages/export.csv")
+	})
 }
 
 func TestNodeThatMayHaveMissedTheFirstUser(t *testing.T) {
-	t.Parallel()
-	f := startThree(t)
-	for _, s := range f.nodes {
-		s.stop()
-	}
-	a, c := f.nodes[0], f.nodes[2]
-	started, guest := c.startLater(), userAt(t, c.opts.HTTP.Listen)
-	c.eventually("the node has opened its store", func() bool { return guest.try("GET /v1/cluster").code == 200 })
-	refused := []string{"GET /audit", "GET /policy/edit"}
-	for _, op := range adminapi.Specs() {
-		switch path := strings.Fields(requestOf(op))[1]; {
-		case op.Role > adminapi.View && path != "/v1/loglevel" && !strings.HasPrefix(path, "/debug/"):
-			refused = append(refused, requestOf(op))
-		case op.Role == adminapi.View && op.From == adminapi.Started: // some have whole numbers for a higher role
-			guest.expect(503, requestOf(op))
+	inFakeTime(t, func(t *testing.T) {
+		f := startThree(t)
+		for _, s := range f.nodes {
+			s.stop()
 		}
-	}
-	for _, line := range refused {
-		if body := guest.expect(503, line).body; !strings.Contains(body, adminapi.SocketName) {
-			t.Errorf("%s: the refusal %.300q does not name the socket", line, body)
+		a, c := f.nodes[0], f.nodes[2]
+		started, guest := c.startLater(), userAt(t, c.opts.HTTP.Listen)
+		c.eventually("the node has opened its store", func() bool { return guest.try("GET /v1/cluster").code == 200 })
+		refused := []string{"GET /audit", "GET /policy/edit"}
+		for _, op := range adminapi.Specs() {
+			switch path := strings.Fields(requestOf(op))[1]; {
+			case op.Role > adminapi.View && path != "/v1/loglevel" && !strings.HasPrefix(path, "/debug/"):
+				refused = append(refused, requestOf(op))
+			case op.Role == adminapi.View && op.From == adminapi.Started: // some have whole numbers for a higher role
+				guest.expect(503, requestOf(op))
+			}
 		}
-	}
-	guest.expect(200, "GET /v1/problems", "GET /nodes")
-	want(t, "a snapshot without a majority is stale", rootOf(c).expect(200, "GET /v1/cluster/snapshot").stale != "", true)
-	f.awaitStart(a, a.startLater())
-	f.awaitStart(c, started)
-	guest.expect(200, "GET /v1/cluster/snapshot", "GET /v1/policy")
+		for _, line := range refused {
+			if body := guest.expect(503, line).body; !strings.Contains(body, adminapi.SocketName) {
+				t.Errorf("%s: the refusal %.300q does not name the socket", line, body)
+			}
+		}
+		guest.expect(200, "GET /v1/problems", "GET /nodes")
+		want(t, "a snapshot without a majority is stale", rootOf(c).expect(200, "GET /v1/cluster/snapshot").stale != "", true)
+		f.awaitStart(a, a.startLater())
+		f.awaitStart(c, started)
+		guest.expect(200, "GET /v1/cluster/snapshot", "GET /v1/policy")
+	})
 }
 
 func TestOpenListenerIsAWarningUntilTheFirstUser(t *testing.T) {
-	t.Parallel()
-	for _, configured := range []bool{true, false} {
-		s := startSystem(t, func(o *node.Options) {
-			if configured {
-				o.HTTP.Proxy = &configs.HTTPProxy{From: []string{"127.0.0.1"}}
+	inFakeTime(t, func(t *testing.T) {
+		for _, configured := range []bool{true, false} {
+			s := startSystem(t, func(o *node.Options) {
+				if configured {
+					o.HTTP.Proxy = &configs.HTTPProxy{From: []string{"127.0.0.1"}}
+				}
+			})
+			warns := func() bool {
+				return strings.Contains(rootOf(s).expect(200, "GET /v1/problems").body, "SmppbridgeAdminOpen")
 			}
-		})
-		warns := func() bool {
-			return strings.Contains(rootOf(s).expect(200, "GET /v1/problems").body, "SmppbridgeAdminOpen")
+			want(t, "warning before a proxy's request", warns(), configured)
+			userAt(t, s.HTTPAddr.String()).with("X-Forwarded-For", "192.0.2.7").expect(200, "GET /v1/status")
+			s.eventually("the warning appears", warns)
+			want(t, "/readyz has a warning", rootOf(s).expect(200, "GET /readyz").field("warning") != "<nil>", false)
+			rootOf(s).add("a", "admin", true)
+			s.eventually("the warning ends", func() bool { return !warns() })
 		}
-		want(t, "warning before a proxy's request", warns(), configured)
-		userAt(t, s.HTTPAddr.String()).with("X-Forwarded-For", "192.0.2.7").expect(200, "GET /v1/status")
-		s.eventually("the warning appears", warns)
-		want(t, "/readyz has a warning", rootOf(s).expect(200, "GET /readyz").field("warning") != "<nil>", false)
-		rootOf(s).add("a", "admin", true)
-		s.eventually("the warning ends", func() bool { return !warns() })
-	}
+	})
 }
 
 func TestSecretsAreNotCached(t *testing.T) {
-	t.Parallel()
-	s := &apiSite{system: startSystem(t)}
-	check := func(role string, lines ...string) {
-		for _, line := range lines {
-			resp, _ := s.send(role, line)
-			want(t, "Cache-Control of "+line, resp.Header.Get("Cache-Control"), "no-store")
+	inFakeTime(t, func(t *testing.T) {
+		s := &apiSite{system: startSystem(t)}
+		check := func(role string, lines ...string) {
+			for _, line := range lines {
+				resp, _ := s.send(role, line)
+				want(t, "Cache-Control of "+line, resp.Header.Get("Cache-Control"), "no-store")
+			}
 		}
-	}
-	check("none", "POST /v1/accounts/test/keys", "PUT /v1/accounts/test/cmpp-secret {}", "POST /v1/accounts {}", "GET /v1/unmatched", "GET /v1/users")
-	s.tokens = map[string]string{"admin": rootOf(s.system).add("a", "admin", true)}
-	check("admin", "GET /v1/policy")
+		check("none", "POST /v1/accounts/test/keys", "PUT /v1/accounts/test/cmpp-secret {}", "POST /v1/accounts {}", "GET /v1/unmatched", "GET /v1/users")
+		s.tokens = map[string]string{"admin": rootOf(s.system).add("a", "admin", true)}
+		check("admin", "GET /v1/policy")
+	})
 }

@@ -31,6 +31,11 @@ func ServeSimulator(t *testing.T, sim *aliyunsim.Server) string {
 	if err != nil {
 		t.Fatal(err)
 	}
+	return ServeSimulatorOn(t, sim, l)
+}
+
+// ServeSimulatorOn is like ServeSimulator, with the given listener.
+func ServeSimulatorOn(t *testing.T, sim *aliyunsim.Server, l net.Listener) string {
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan error, 1)
 	go func() { done <- sim.Run(ctx, l) }()

@@ -47,7 +47,8 @@ func adjusted[T any](settings T, hook func(*T)) T {
 
 func (h Host) isReal() bool { return h.Listen == nil }
 
-func (h Host) listenTCP(addr string) (net.Listener, error) {
+// ListenTCP opens a port of the host.
+func (h Host) ListenTCP(addr string) (net.Listener, error) {
 	if h.isReal() {
 		return net.Listen("tcp", addr)
 	}

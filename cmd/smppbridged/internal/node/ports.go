@@ -62,7 +62,7 @@ func (n *Node) listen(addr string) (net.Listener, error) {
 	if release := n.reserved[addr]; release != nil {
 		release()
 	}
-	return n.opts.Host.listenTCP(addr)
+	return n.opts.Host.ListenTCP(addr)
 }
 
 // listenStored is like listen, but also hands the socket to systemd, which keeps the port open

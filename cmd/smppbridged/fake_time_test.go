@@ -1,0 +1,107 @@
+package main
+
+import (
+	"net/http"
+	"net/netip"
+	"runtime/debug"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"smppbridge/cluster/testdata/faketime"
+	"smppbridge/cluster/testdata/memnet"
+	"smppbridge/cmd/internal/daemontest"
+	"smppbridge/configs"
+)
+
+// fakeStart is a Tuesday morning, far from the hours at which a quota or a class changes.
+// It begins a minute, so a short test lies in one window of a limit per minute.
+var fakeStart = time.Date(2026, 11, 24, 10, 0, 0, 0, configs.ChinaTime)
+
+// A bubble is the world of a test in fake time.
+type bubble struct {
+	outer   *testing.T // the test outside the bubble
+	network *memnet.Network
+	local   *memnet.Process // owns the sockets of 127.0.0.1
+	sockets sync.Map        // the TCP address that stands for a Unix socket, by its path
+}
+
+// current is nil in real time. One variable is enough, because no other test runs beside a bubble.
+var current atomic.Pointer[bubble]
+
+// inFakeTime runs a test in a synctest bubble, on a network in memory. Neither the test nor its
+// parents may call t.Parallel.
+func inFakeTime(outer *testing.T, test func(*testing.T)) {
+	outer.Helper()
+	defer current.Store(nil)
+	// The OpenID Connect login and the Tencent simulator use the default transport.
+	defer func(old http.RoundTripper) { http.DefaultTransport = old }(http.DefaultTransport)
+	faketime.Test(outer, func(t *testing.T) {
+		time.Sleep(time.Until(fakeStart))
+		b := &bubble{outer: outer, network: memnet.New()}
+		b.local = b.newProcess(t, "127.0.0.1")
+		current.Store(b)
+		http.DefaultTransport = &http.Transport{DialContext: dialContext}
+		test(t)
+	})
+}
+
+// latency lets the time pass while a test sends requests.
+const latency = 250 * time.Microsecond
+
+func (b *bubble) newProcess(t *testing.T, ip string) *memnet.Process {
+	p := b.network.NewProcess(ip, ip)
+	p.Latency = func(netip.AddrPort) time.Duration { return latency }
+	t.Cleanup(p.Kill)
+	return p
+}
+
+// runInFakeTime runs a subtest in a bubble of its own.
+func runInFakeTime(t *testing.T, name string, test func(*testing.T)) {
+	t.Helper()
+	t.Run(name, func(t *testing.T) { inFakeTime(t, test) })
+}
+
+// subtest is t.Run inside a bubble, for cases that share nodes. The bubble's own t refuses Run.
+func subtest(t *testing.T, name string, test func(*testing.T)) (passed bool) {
+	t.Helper()
+	passed = current.Load().outer.Run(name, func(t *testing.T) {
+		returned := false
+		defer func() {
+			if p := recover(); p != nil {
+				panic(p)
+			}
+			if !returned && !t.Skipped() {
+				t.FailNow() // A shared helper may have ended the case with the bubble's t.
+			}
+		}()
+		test(t)
+		returned = true
+	})
+	if !passed {
+		t.Fail()
+	}
+	return passed
+}
+
+// needsRealTime marks a short test with real sockets or signals. It runs with LONG=1, and under the
+// race detector.
+func needsRealTime(t *testing.T) {
+	t.Helper()
+	build, ok := debug.ReadBuildInfo()
+	if !ok || !slices.Contains(build.Settings, debug.BuildSetting{Key: "-race", Value: "true"}) {
+		daemontest.SkipIfShort(t)
+	}
+}
+
+// runInRealTime runs a parallel subtest that [needsRealTime]. It waits for all serial subtests.
+func runInRealTime(t *testing.T, name string, test func(*testing.T)) {
+	t.Helper()
+	t.Run(name, func(t *testing.T) {
+		needsRealTime(t)
+		t.Parallel()
+		test(t)
+	})
+}
