@@ -36,8 +36,9 @@ export CGO_ENABLED = 0
 export GOFLAGS := '-gcflags=all=-dwarf=false -c=1' -ldflags=-w $(shell $(GO) env GOFLAGS 2>/dev/null) -trimpath
 # The compiler is faster with fewer garbage collections. Benchmarks must not inherit this setting.
 FASTGO = GOGC=400 $(GO)
+NODETEST = ./cmd/smppbridged/internal/nodetest
 # These packages start first, so that the other tests run while they wait.
-SLOWEST = ./cmd/smppbridged ./cluster ./cmd/smppctl ./bridge/internal/bridgetest ./cmd/internal/e2e/hostile ./store ./smpp ./bridge/aliyun \
+SLOWEST = $(NODETEST) ./cmd/smppbridged ./cluster ./cmd/smppctl ./bridge/internal/bridgetest ./cmd/internal/e2e/hostile ./store ./smpp ./bridge/aliyun \
 	./store/journal ./cmd/internal/e2e/manualtest ./cmd/interop ./cmd/smppload
 # Without LONG=1, these packages are not even compiled. Their tests are long, or belong to other targets.
 LONG_ONLY = $(addprefix ./cmd/internal/e2e/,hostile consoletest monitoringtest releasedtest setuptest uploadbench) \
@@ -45,7 +46,7 @@ LONG_ONLY = $(addprefix ./cmd/internal/e2e/,hostile consoletest monitoringtest r
 # The pattern ./... leaves out folders named testdata.
 ALL = ./... ./cluster/testdata/faketime ./cluster/testdata/memnet
 PACKAGES = $(patsubst smppbridge/%,./%,$(shell $(GO) list -find $(ALL)))
-MESSAGE_WAY = ./cmd/smppbridged ./cluster/... ./bridge ./smpp ./store ./store/journal \
+MESSAGE_WAY = $(NODETEST) ./cmd/smppbridged ./cluster/... ./bridge ./smpp ./store ./store/journal \
 	$(addprefix ./bridge/,session httpapi policy accept state dispatch provider/httpcall aliyun outcome delivery webhook internal/bridgetest)
 # SQLite is generated code, and each connection has its own memory. The race detector would only slow it down.
 # To save time, the short form does not look into bbolt and the YAML parser either.
@@ -60,7 +61,7 @@ RELEASED_DAEMON = $(RELEASED:%=$(BIN)/released/%/smppbridged)
 RELEASED_PACKAGE = $(if $(RELEASED),$(BIN)/released/$(lastword $(RELEASES)).deb)
 # These tests read what releases wrote, or prove that the lists of routes and metrics describe the code.
 RELEASED_TESTS = -run '^Test(Released(Files|Admin)|Golden|Metrics$$)|OpenAPI' \
-	./store ./store/journal ./bridge/httpapi ./cmd/internal/adminapi ./cmd/smppbridged
+	./store ./store/journal ./bridge/httpapi ./cmd/internal/adminapi $(NODETEST)
 GOTEST = $(FASTGO) test -p 4 -vet=off -ldflags=-s $(TESTFLAGS)
 GOVULNCHECK = golang.org/x/vuln/cmd/govulncheck@v1.10.0
 AXE_VERSION = 4.14.1

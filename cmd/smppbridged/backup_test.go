@@ -11,7 +11,9 @@ import (
 	"sync"
 	"testing"
 
+	"smppbridge/cmd/internal/daemontest"
 	"smppbridge/cmd/smppbridged/internal/node"
+	"smppbridge/cmd/smppbridged/internal/nodetest"
 	"smppbridge/smpp"
 	"smppbridge/store"
 )
@@ -19,18 +21,21 @@ import (
 // "smppbridged recover" refuses a damaged backup and reports where the damage is. The data
 // directory must stay empty.
 func TestDamagedBackupIsRefused(t *testing.T) {
-	inFakeTime(t, func(t *testing.T) {
-		from := startSystem(t, func(o *node.Options) { o.HTTP.Listen = freeAddr(t) })
-		from.ask(http.MethodPost, "/v1/pause", "")
-		c := from.bind("test", smpp.Transceiver)
+	nodetest.InFakeTime(t, func(t *testing.T) {
+		from := nodetest.StartSystem(t, func(o *node.Options) { o.HTTP.Listen = nodetest.FreeAddr(t) })
+		from.Ask(http.MethodPost, "/v1/pause", "")
+		c := from.Bind("test", smpp.Transceiver)
 		for i := range 150 {
-			c.mustSubmit(fmt.Sprint(13900000000+i), "private waiting")
+			c.MustSubmit(fmt.Sprint(13900000000+i), "private waiting")
 		}
 		// Only one snapshot is read at a time.
-		first := slowClient{httptest.NewRecorder(), sync.OnceFunc(func() { rootOf(from).expect(429, "GET /v1/cluster/snapshot") })}
+		first := slowClient{httptest.NewRecorder(), sync.OnceFunc(func() {
+			code, _ := from.Ask(http.MethodGet, "/v1/cluster/snapshot", "")
+			nodetest.Want(t, "status of a second snapshot", code, http.StatusTooManyRequests)
+		})}
 		from.AdminHandler().ServeHTTP(first, httptest.NewRequest(http.MethodGet, "http://localhost/v1/cluster/snapshot", nil))
-		want(t, "type and staleness of a snapshot", first.Header().Get("Content-Type")+first.Header().Get("Smppbridge-Stale"), "application/octet-stream")
-		backup := from.backUp()
+		nodetest.Want(t, "type and staleness of a snapshot", first.Header().Get("Content-Type")+first.Header().Get("Smppbridge-Stale"), "application/octet-stream")
+		backup := from.BackUp()
 		intact, err := os.ReadFile(backup)
 		if err != nil {
 			t.Fatal(err)
@@ -43,7 +48,7 @@ func TestDamagedBackupIsRefused(t *testing.T) {
 			return b
 		}
 		page, digit := os.Getpagesize(), bytes.LastIndex(intact, []byte("13900000149"))+10
-		s := newSystem(t, from.sim, "127.0.0.1:1")
+		s := nodetest.NewSystem(t, from.Sim, "127.0.0.1:1")
 		for _, tt := range []struct {
 			name    string
 			content []byte
@@ -60,10 +65,10 @@ func TestDamagedBackupIsRefused(t *testing.T) {
 			{"appended", append(bytes.Clone(intact), '\n'), "too long"},
 		} {
 			file := filepath.Join(t.TempDir(), tt.name)
-			write(t, file, string(tt.content))
-			s.opts.DataDir = t.TempDir()
-			s.wantRecoverError(exitData, tt.says, "--backup", file, "--yes")
-			if left, err := os.ReadDir(s.opts.DataDir); err != nil || len(left) > 0 {
+			daemontest.WriteFile(t, file, string(tt.content))
+			s.Opts.DataDir = t.TempDir()
+			wantRecoverError(s, exitData, tt.says, "--backup", file, "--yes")
+			if left, err := os.ReadDir(s.Opts.DataDir); err != nil || len(left) > 0 {
 				t.Errorf("%s: files in the data directory = %v, error = %v; want no files", tt.name, left, err)
 			}
 		}
@@ -73,18 +78,18 @@ func TestDamagedBackupIsRefused(t *testing.T) {
 			}
 		}
 
-		s.wantRecoverError(exitUsage, "use --backup", "--yes")
-		want(t, "error", os.Mkdir(filepath.Join(s.opts.DataDir, node.RaftName), 0o700), nil) // a log without a state file
-		s.wantRecoverError(exitUsage, "has data", "--backup", backup, "--yes")
-		if out := s.mustRecover("--backup", backup, "--replace"); strings.Contains(out, "no checksum") {
+		wantRecoverError(s, exitUsage, "use --backup", "--yes")
+		nodetest.Want(t, "error", os.Mkdir(filepath.Join(s.Opts.DataDir, node.RaftName), 0o700), nil) // a log without a state file
+		wantRecoverError(s, exitUsage, "has data", "--backup", backup, "--yes")
+		if out := mustRecover(s, "--backup", backup, "--replace"); strings.Contains(out, "no checksum") {
 			t.Errorf("the recover command warns about an intact backup:\n%s", out)
 		}
 		// A backup in the old format has no checksums. The node's state file has none either, so
 		// the test uses that file as an old backup.
-		plain := filepath.Join(s.opts.DataDir, node.StateName)
-		want(t, "error", os.RemoveAll(filepath.Join(s.opts.DataDir, node.RaftName)), nil)
-		s.wantRecoverError(exitUsage, "has data", "--backup", plain, "--yes")
-		if out := s.mustRecover("--backup", plain, "--replace"); !strings.Contains(out, "no checksum") {
+		plain := filepath.Join(s.Opts.DataDir, node.StateName)
+		nodetest.Want(t, "error", os.RemoveAll(filepath.Join(s.Opts.DataDir, node.RaftName)), nil)
+		wantRecoverError(s, exitUsage, "has data", "--backup", plain, "--yes")
+		if out := mustRecover(s, "--backup", plain, "--replace"); !strings.Contains(out, "no checksum") {
 			t.Errorf("the recover command does not warn that the backup has no checksums:\n%s", out)
 		}
 	})

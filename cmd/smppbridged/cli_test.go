@@ -17,18 +17,16 @@ import (
 	"time"
 
 	"github.com/rogpeppe/go-internal/testscript"
-)
 
-// waitTimeout is the maximum time that a test waits for an event. The tests also use it for the
-// node's SMPP timeouts. Test clients do not read continuously, so a shorter timeout could
-// disconnect them.
-const waitTimeout = time.Minute
+	"smppbridge/cmd/internal/daemontest"
+	"smppbridge/cmd/smppbridged/internal/nodetest"
+)
 
 // TestCommandLine runs testdata/cli/*.txtar against the built program. The scripts check
 // output, exit codes and signals.
 func TestCommandLine(t *testing.T) {
 	t.Parallel()
-	bin := filepath.Dir(buildDaemon(t))
+	bin := filepath.Dir(nodetest.BuildDaemon(t))
 	testscript.Run(t, testscript.Params{
 		Dir: "testdata/cli",
 		Setup: func(env *testscript.Env) error {
@@ -59,7 +57,7 @@ func scriptExits(ts *testscript.TestScript, neg bool, args []string) {
 	if want, err := strconv.Atoi(args[0]); err != nil || code != want {
 		ts.Fatalf("exit code %d, want %s", code, args[0])
 	}
-	if took := time.Since(began); took > waitTimeout {
+	if took := time.Since(began); took > nodetest.WaitTimeout {
 		ts.Fatalf("the program took %v to exit", took)
 	}
 }
@@ -70,7 +68,7 @@ func scriptAddr(ts *testscript.TestScript, _ bool, args []string) {
 	syscall.ForkLock.RLock()
 	defer syscall.ForkLock.RUnlock()
 	for _, name := range args {
-		l, err := listenLow()
+		l, err := daemontest.ListenLow()
 		ts.Check(err)
 		ts.Setenv(name, l.Addr().String())
 		// Keep each port open until scriptAddr returns, so that no port is chosen twice.
@@ -92,7 +90,7 @@ func scriptGet(ts *testscript.TestScript, _ bool, args []string) {
 	args = append(args, "")
 	match := regexp.MustCompile(args[2])
 	var last string
-	for deadline := time.Now().Add(waitTimeout); time.Now().Before(deadline); pause() {
+	for deadline := time.Now().Add(nodetest.WaitTimeout); time.Now().Before(deadline); pause() {
 		resp, err := http.Get(args[0])
 		if err != nil {
 			last = err.Error()
@@ -120,7 +118,7 @@ func scriptExpand(ts *testscript.TestScript, _ bool, args []string) {
 func scriptAwaits(ts *testscript.TestScript, _ bool, args []string) {
 	match := regexp.MustCompile(args[1])
 	var text []byte
-	for deadline := time.Now().Add(waitTimeout); time.Now().Before(deadline); pause() {
+	for deadline := time.Now().Add(nodetest.WaitTimeout); time.Now().Before(deadline); pause() {
 		var err error
 		if text, err = os.ReadFile(ts.MkAbs(args[0])); err == nil && match.Match(text) {
 			return
@@ -144,7 +142,7 @@ func scriptSignal(ts *testscript.TestScript, _ bool, args []string) {
 // scriptPost implements `post URL BODY STATUS`. It repeats the request until it gets STATUS.
 func scriptPost(ts *testscript.TestScript, _ bool, args []string) {
 	var last string
-	for deadline := time.Now().Add(waitTimeout); time.Now().Before(deadline); pause() {
+	for deadline := time.Now().Add(nodetest.WaitTimeout); time.Now().Before(deadline); pause() {
 		resp, err := http.Post(args[0], "application/json", strings.NewReader(args[1]))
 		if err != nil {
 			last = err.Error()
@@ -165,7 +163,7 @@ func pause() { <-time.After(5 * time.Millisecond) }
 // name the file, the line and the YAML key.
 func TestFaultyFiles(t *testing.T) {
 	t.Parallel()
-	binary := buildDaemon(t)
+	binary := nodetest.BuildDaemon(t)
 	files, err := filepath.Glob("../../configs/testdata/bad/*.yaml")
 	if err != nil || len(files) < 50 {
 		t.Fatalf("files = %d, error = %v; want at least 50 files", len(files), err)
@@ -179,12 +177,12 @@ func TestFaultyFiles(t *testing.T) {
 			}
 			dir := t.TempDir()
 			config := filepath.Join(dir, name)
-			write(t, config, string(text))
+			daemontest.WriteFile(t, config, string(text))
 			if strings.HasPrefix(name, "policy-") {
 				config = filepath.Join(dir, "node.yaml")
-				write(t, config, "data_dir: "+dir+"/data\ncallback: {listen: \"\"}\ncredentials: {default: {source: file, file: key}}\n"+
+				daemontest.WriteFile(t, config, "data_dir: "+dir+"/data\ncallback: {listen: \"\"}\ncredentials: {default: {source: file, file: key}}\n"+
 					"policy: {file: "+name+"}\n")
-				write(t, filepath.Join(dir, "key"), "id\nsecret\n")
+				daemontest.WriteFile(t, filepath.Join(dir, "key"), "id\nsecret\n")
 			}
 			cmd := exec.CommandContext(t.Context(), binary, "run", "--config", config)
 			out, err := cmd.CombinedOutput()

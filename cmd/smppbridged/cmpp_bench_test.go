@@ -13,6 +13,7 @@ import (
 
 	"smppbridge/cmd/internal/cmpp"
 	"smppbridge/cmd/smppbridged/internal/node"
+	"smppbridge/cmd/smppbridged/internal/nodetest"
 	"smppbridge/smpp"
 )
 
@@ -27,13 +28,14 @@ func BenchmarkAccept(b *testing.B) {
 		benchMust(b, err)
 		_, _, err = smpp.NewReader(conn, smpp.MaxPDU).Next()
 		benchMust(b, err)
-		measureAccepts(b, conn, smpp.Append(nil, 0, 0, &smpp.SubmitSM{DestinationAddr: phone, ShortMessage: text, RegisteredDelivery: 1}), 12, 27, 11)
+		measureAccepts(b, conn, smpp.Append(nil, 0, 0, &smpp.SubmitSM{DestinationAddr: nodetest.Phone, ShortMessage: text, RegisteredDelivery: 1}), 12, 27, 11)
 	})
 	b.Run("CMPP", func(b *testing.B) {
 		conn, err := net.Dial("tcp", startPausedNode(b).CMPPAddr.String())
 		benchMust(b, err)
 		benchMust(b, cmpp.NewClient(conn, cmpp.V3).Login(devCMPPAccount, "secret"))
-		measureAccepts(b, conn, cmpp.Append(nil, cmpp.V3, cmpp.Header{Command: cmpp.SubmitID}, sms(text, phone)), 8, 24, 23)
+		submit := &cmpp.Submit{Registered: 1, Source: "10690000", Numbers: []string{nodetest.Phone}, Text: text}
+		measureAccepts(b, conn, cmpp.Append(nil, cmpp.V3, cmpp.Header{Command: cmpp.SubmitID}, submit), 8, 24, 23)
 	})
 }
 

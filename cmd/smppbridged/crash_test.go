@@ -7,15 +7,15 @@ import (
 	"math/rand/v2"
 	"net/http"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strconv"
-	"strings"
 	"sync"
 	"testing"
 	"time"
 
 	"smppbridge/bridge/aliyun/aliyunsim"
+	"smppbridge/cmd/internal/daemontest"
+	"smppbridge/cmd/smppbridged/internal/nodetest"
 )
 
 // crashPolicy is the policy of the crash test. After a crash, the outcome of some API calls is
@@ -37,6 +37,7 @@ accounts:
 // data. Every accepted message must be sent exactly once and get its receipt. A refused message
 // must never be sent. These are promises 1 to 4 in cmd/manual/en/promises.md.
 func TestKilledAtRandomMoments(t *testing.T) {
+	daemontest.SkipIfShort(t)
 	t.Parallel()
 	rounds := 100
 	if s := os.Getenv("SMPPBRIDGE_CRASH_ROUNDS"); s != "" {
@@ -58,17 +59,17 @@ func TestKilledAtRandomMoments(t *testing.T) {
 	t.Logf("seed %d", seed)
 	random := rand.New(rand.NewPCG(seed, 1))
 	for round := range rounds {
-		d := c.startNode(t)
+		d := nodetest.StartDaemon(t, c.config)
 		// Every fifth round waits until the node accepts messages. Otherwise, on a slow
 		// machine, every kill would happen during startup.
 		if round%5 == 4 {
 			c.awaitLoad(t, ctx)
 		}
-		wait(t, ctx, time.Duration(random.IntN(700))*time.Millisecond)
+		daemontest.Sleep(t, ctx, time.Duration(random.IntN(700))*time.Millisecond)
 		_ = d.Process.Kill()
 		_ = d.Wait()
 	}
-	d := c.startNode(t)
+	d := nodetest.StartDaemon(t, c.config)
 	c.awaitLoad(t, ctx)
 	c.esmes.stop()
 	c.awaitReceipts(t, ctx)
@@ -82,19 +83,19 @@ func TestKilledAtRandomMoments(t *testing.T) {
 // A crashRig holds the daemon under test, the ESMEs and a simulator. The simulator keeps
 // running when the daemon is killed.
 type crashRig struct {
-	binary, config, http string
-	sim                  *aliyunsim.Server
-	esmes                *esmeGroup
+	config, http string
+	sim          *aliyunsim.Server
+	esmes        *esmeGroup
 }
 
 func newCrashRig(t *testing.T) *crashRig {
 	t.Helper()
 	dir := t.TempDir()
-	c := &crashRig{binary: buildDaemon(t), config: filepath.Join(dir, "node.yaml")}
+	c := &crashRig{config: filepath.Join(dir, "node.yaml")}
 	cfg := aliyunsim.DevConfig()
 	cfg.Reports = aliyunsim.ReportConfig{
 		Delay: 50 * time.Millisecond, Jitter: 200 * time.Millisecond, Window: 10 * time.Millisecond,
-		Retries: retryEvery(200*time.Millisecond, 2000),
+		Retries: daemontest.RetryEvery(200*time.Millisecond, 2000),
 	}
 	sim, err := aliyunsim.New(cfg)
 	if err != nil {
@@ -112,14 +113,14 @@ func newCrashRig(t *testing.T) *crashRig {
 		t.Fatal(err)
 	}
 	c.sim = sim
-	srv := serveSimulator(t, sim)
-	smppAddr, callback := freeAddr(t), freeAddr(t)
-	c.http = freeAddr(t)
+	srv := nodetest.ServeSimulator(t, sim)
+	smppAddr, callback := nodetest.FreeAddr(t), nodetest.FreeAddr(t)
+	c.http = nodetest.FreeAddr(t)
 	const secret = "0123456789abcdef"
 	sim.SetReportURL("http://" + callback + "/callback/" + secret + "/smsreport")
-	write(t, filepath.Join(dir, "policy.yaml"), fmt.Sprintf(crashPolicy, srv, hashOf(t, "secret")))
-	write(t, filepath.Join(dir, "key"), "sim-key\nsim-secret\n")
-	write(t, c.config, fmt.Sprintf(`
+	daemontest.WriteFile(t, filepath.Join(dir, "policy.yaml"), fmt.Sprintf(crashPolicy, srv, daemontest.HashOf(t, "secret")))
+	daemontest.WriteFile(t, filepath.Join(dir, "key"), "sim-key\nsim-secret\n")
+	daemontest.WriteFile(t, c.config, fmt.Sprintf(`
 node_id: n1
 data_dir: %s/data
 smpp: {listen: "%s"}
@@ -128,21 +129,9 @@ callback: {listen: "%s", secret: "%s"}
 cluster: {listen: "%s"}
 credentials: {default: {source: file, file: %s/key}}
 log: {level: warn, format: text}
-`, dir, smppAddr, c.http, callback, secret, freeAddr(t), dir))
+`, dir, smppAddr, c.http, callback, secret, nodetest.FreeAddr(t), dir))
 	c.esmes = newESMEGroup(smppAddr, "crash", 8)
 	return c
-}
-
-// startNode starts the daemon without waiting for it to become ready.
-func (c *crashRig) startNode(t *testing.T) *exec.Cmd {
-	t.Helper()
-	d := exec.Command(c.binary, "run", "--config", c.config)
-	d.Stderr = testWriter{t}
-	if err := d.Start(); err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = d.Process.Kill() })
-	return d
 }
 
 // awaitLoad waits until the node has accepted one more message.
@@ -157,7 +146,7 @@ func (c *crashRig) awaitLoad(t *testing.T, ctx context.Context) {
 		if time.Since(began) > 2*time.Minute {
 			t.Fatal("the node has accepted no message for two minutes")
 		}
-		wait(t, ctx, 10*time.Millisecond)
+		daemontest.Sleep(t, ctx, 10*time.Millisecond)
 	}
 }
 
@@ -178,7 +167,7 @@ func (c *crashRig) awaitReceipts(t *testing.T, ctx context.Context) {
 		if time.Since(moved) > time.Minute {
 			t.Fatalf("no receipt arrived for a minute; %d are missing, including the receipt for message %s: %s", len(missing), missing[0], c.where(missing[0]))
 		}
-		wait(t, ctx, 50*time.Millisecond)
+		daemontest.Sleep(t, ctx, 50*time.Millisecond)
 	}
 }
 
@@ -243,12 +232,4 @@ func (c *crashRig) check(t *testing.T) {
 		t.Errorf("lost = %d, sent twice = %d, refused but sent = %d, receipts before their submit_sm_resp = %d, not delivered = %d; want 0 for all",
 			lost, doubled, ghosts, early, undelivered)
 	}
-}
-
-// testWriter copies the daemon's log to the test log.
-type testWriter struct{ t *testing.T }
-
-func (w testWriter) Write(b []byte) (int, error) {
-	w.t.Log(strings.TrimSpace(string(b)))
-	return len(b), nil
 }

@@ -1,21 +1,26 @@
 package main
 
 import (
-	"errors"
+	"bufio"
+	"context"
+	"crypto/sha256"
+	"crypto/tls"
 	"fmt"
-	"os"
-	"os/exec"
-	"path/filepath"
+	"io"
+	"net/http"
 	"regexp"
 	"strings"
 	"testing"
 
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/daemontest"
+	"smppbridge/cmd/smppbridged/internal/nodetest"
+	"smppbridge/smpp"
+	"smppbridge/smpp/smpptest"
 )
 
 func TestDevSimulatorKeepsItsAddress(t *testing.T) {
-	inFakeTime(t, func(t *testing.T) {
+	nodetest.InFakeTime(t, func(t *testing.T) {
 		const free = "127.0.0.1:0"
 		f := devFlags{smpp: free, http: free, callback: free, cluster: free, sim: free, data: t.TempDir()}
 		startAndStop := func() string {
@@ -24,9 +29,9 @@ func TestDevSimulatorKeepsItsAddress(t *testing.T) {
 			return regexp.MustCompile(`simulator http://([^/]+)`).FindStringSubmatch(output)[1]
 		}
 		first := startAndStop()
-		want(t, "simulator address after a restart", startAndStop(), first)
+		nodetest.Want(t, "simulator address after a restart", startAndStop(), first)
 
-		occupied, err := listen("tcp", first)
+		occupied, err := nodetest.Listen("tcp", first)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -38,7 +43,7 @@ func TestDevSimulatorKeepsItsAddress(t *testing.T) {
 }
 
 func TestDevKeepsAChangedPolicyAndFollowsItsFlags(t *testing.T) {
-	inFakeTime(t, func(t *testing.T) {
+	nodetest.InFakeTime(t, func(t *testing.T) {
 		const free, first, second = "127.0.0.1:0", "http://127.0.0.1:1/first", "http://127.0.0.1:1/second"
 		f := devFlags{smpp: free, http: free, callback: free, cluster: free, sim: free, data: t.TempDir(), webhook: first}
 		var sim string
@@ -68,7 +73,7 @@ func TestDevKeepsAChangedPolicyAndFollowsItsFlags(t *testing.T) {
 		run("system_id: slow", "system_id: shop", first, "http://127.0.0.1:1/own")
 		has("the same flags", run(), "system_id: shop", "/own")
 
-		oldSim, err := listen("tcp", sim)
+		oldSim, err := nodetest.Listen("tcp", sim)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -82,64 +87,77 @@ func TestDevKeepsAChangedPolicyAndFollowsItsFlags(t *testing.T) {
 	})
 }
 
-// TestRehearsalOfMovingASystem runs the commands of the manual.
-func TestRehearsalOfMovingASystem(t *testing.T) {
-	if testing.Short() {
-		t.Skip("runs with LONG=1")
+// runDevInProcess runs `smppbridged dev` inside the test process and waits until it is ready.
+// It returns the output so far, and a function that stops the command.
+func runDevInProcess(t *testing.T, f devFlags) (output string, stop func()) {
+	t.Helper()
+	ctx, cancel := context.WithCancel(t.Context())
+	f.host = nodetest.Host()
+	r, w := io.Pipe()
+	go func() { w.CloseWithError(dev(ctx, f, w, io.Discard)) }()
+	stop = func() { cancel(); _, _ = io.Copy(io.Discard, r) }
+	t.Cleanup(stop)
+	for lines := bufio.NewReader(r); !strings.HasSuffix(output, "\nready\n"); {
+		line, err := lines.ReadString('\n')
+		if err != nil {
+			t.Fatalf("the dev command exited before it was ready: %v", err)
+		}
+		output += line
 	}
+	return output, stop
+}
+
+func TestDevAPIAvoidsUsedPortAndKeepsKey(t *testing.T) {
+	nodetest.InFakeTime(t, func(t *testing.T) {
+		const free = "127.0.0.1:0"
+		used, err := nodetest.Listen("tcp", free)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer used.Close()
+		f := devFlags{smpp: free, http: free, callback: free, cluster: free, sim: free, data: t.TempDir(), api: used.Addr().String(), apiAnyPort: true}
+		output, stop := runDevInProcess(t, f)
+		key := regexp.MustCompile(`whsec_\S+`).FindString(output)
+		curl := regexp.MustCompile(`curl -u (\S+) http://(\S+) -d (\S+) -d (\S+)`).FindStringSubmatch(output)
+		if key == "" || curl == nil {
+			t.Fatalf("the webhook key or the curl example is missing from the output:\n%s", output)
+		}
+		resp, err := http.Post("http://"+curl[1]+"@"+curl[2], "", strings.NewReader(curl[3]+"&"+curl[4]))
+		if err != nil || resp.StatusCode != http.StatusOK {
+			t.Fatalf("%s: response = %v, error = %v; want status 200", curl[0], resp, err)
+		}
+		resp.Body.Close()
+		_, faults, _ := strings.Cut(output, "\nfaults ")
+		if status, body := nodetest.Request(t, http.MethodPut, strings.Fields(faults)[0], "[]"); status/100 != 2 {
+			t.Errorf("PUT to the printed URL for faults: response = %d %s; want success", status, body)
+		}
+		stop()
+		if output, _ = runDevInProcess(t, f); !strings.Contains(output, key) {
+			t.Errorf("the webhook key changed after a restart:\n%s", output)
+		}
+	})
+}
+
+// The dev command prints the fingerprint of the certificate that it serves.
+func TestDevOverTLS(t *testing.T) {
+	nodetest.NeedsRealTime(t)
 	t.Parallel()
-	manual, err := os.ReadFile("../manual/en/move.md")
+	d := daemontest.RunDev(t, "--tls", "127.0.0.1:0")
+	conn, err := nodetest.DialTLS(d.Addr("SMPP/TLS"), &tls.Config{InsecureSkipVerify: true})
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, section, _ := strings.Cut(string(manual), "## Rehearse")
-	blocks := regexp.MustCompile("(?s)```sh\n(.*?)```").FindAllStringSubmatch(section, 2)
-	if len(blocks) != 2 {
-		t.Fatalf("the section has %d blocks of commands, want one for the node and one for filing", len(blocks))
+	sum := sha256.Sum256(conn.ConnectionState().PeerCertificates[0].Raw)
+	if got := strings.ReplaceAll(fmt.Sprintf("% X", sum[:]), " ", ":"); !strings.HasSuffix(d.Line("SMPP/TLS"), "(certificate with SHA-256 "+got+")") {
+		t.Errorf("certificate fingerprint = %s, want the printed %s", got, d.Line("SMPP/TLS"))
 	}
-	const free = "127.0.0.1:0"
-	output, _ := runDevInProcess(t, devFlags{smpp: free, http: free, callback: free, cluster: free, sim: free,
-		approve: strings.Contains(blocks[0][1], "--approve")})
-	addr := func(name string) string {
-		return regexp.MustCompile(name + ` +http://([^/]+)`).FindStringSubmatch(output)[1]
-	}
-	c, dir := userAt(t, addr("console")), t.TempDir()
-	upload := func(first int) {
-		var texts strings.Builder
-		for i := range 30 {
-			fmt.Fprintf(&texts, "【青禾书店】您于1月%d日预订的图书已到店，请及时领取。\n", 1+(first+i)%28)
-		}
-		c.upload(303, texts.String())
-	}
+	smpptest.New(t, conn).MustBind(smpp.Transceiver, "test", "secret")
+}
 
-	upload(0)
-	c.browse(200, textsPath).submit(303, "Check now")
-	c.browse(200, textsPath).shows(`data-next="signature"`, "has not approved: 【青禾书店】")
-	if err := os.WriteFile(filepath.Join(dir, "drafts.yaml"), []byte(c.browse(200, textsPath+"/drafts.yaml").html), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	for command := range strings.Lines(strings.ReplaceAll(blocks[1][1], "127.0.0.1:18080", addr("simulator"))) {
-		cmd := exec.CommandContext(t.Context(), "/bin/sh", "-c", command)
-		cmd.Dir, cmd.Stdin = dir, strings.NewReader("y\n")
-		cmd.Env = []string{"HOME=" + dir, "PATH=" + filepath.Dir(daemontest.Program(t, "smppctl"))}
-		if out, err := cmd.CombinedOutput(); err != nil {
-			t.Fatalf("%s: %v\n%s", command, err, out)
-		}
-	}
-	c.browse(200, textsPath).submit(303, "Check now")
-	c.browse(200, textsPath).shows("<small>none left")
-	c.browse(200, textsPath).submit(200, "Add this template")
-	upload(7)
-	var page browsedPage
-	if err := retryUntilOK(func() error { // The node first asks for the signature's registration.
-		if page = c.browse(200, textsPath); !strings.Contains(page.html, "You can switch") {
-			return errors.New(`the page does not say "You can switch"`)
-		}
-		return nil
-	}); err != nil {
-		t.Fatal(err)
-	}
-	page.shows("If the drafts were made from these texts", "!has not approved")
-	test := regexp.MustCompile(`href="(/test\?account=otp&amp;template=.*?)"`).FindStringSubmatch(page.html)[1]
-	c.browse(200, strings.ReplaceAll(test, "&amp;", "&")).shows(`value="青禾书店" selected`)
+func TestDevNamesTheConsole(t *testing.T) {
+	nodetest.InFakeTime(t, func(t *testing.T) {
+		s, help := nodetest.StartSystem(t), new(strings.Builder)
+		printDevHelp(t.Context(), help, s.Node, "", "")
+		nodetest.Want(t, "this output contains the console's address: "+help.String(), strings.Contains(help.String(), "console   http://"+s.HTTPAddr.String()+"/"), true)
+	})
 }

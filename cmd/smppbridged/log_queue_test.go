@@ -13,6 +13,7 @@ import (
 	"testing"
 	"testing/synctest"
 
+	"smppbridge/cmd/smppbridged/internal/nodetest"
 	"smppbridge/configs"
 )
 
@@ -38,7 +39,7 @@ func TestLogQueueCountsLostLinesAndKeepsTheLast(t *testing.T) {
 // SIGTERM.
 func TestServiceOutlivesTheLogsReader(t *testing.T) {
 	t.Parallel()
-	program := buildDaemon(t)
+	program := nodetest.BuildDaemon(t)
 	for _, reader := range []string{"gone", "stuck"} {
 		t.Run(reader, func(t *testing.T) {
 			t.Parallel()
@@ -52,16 +53,16 @@ func TestServiceOutlivesTheLogsReader(t *testing.T) {
 				r.Close()
 			}
 			go func() { _, _ = w.Write(make([]byte, 2<<20)) }() // Fill the pipe. The write returns when r is closed.
-			ctx, cancel := context.WithTimeout(t.Context(), 2*waitTimeout)
+			ctx, cancel := context.WithTimeout(t.Context(), 2*nodetest.WaitTimeout)
 			defer cancel()
-			addr := freeAddr(t)
+			addr := nodetest.FreeAddr(t)
 			cmd := exec.CommandContext(ctx, program, "dev", "--log-level=debug", "--smpp=127.0.0.1:0", "--http", addr, "--data", t.TempDir())
 			cmd.Stderr = w
 			if err := cmd.Start(); err != nil {
 				t.Fatal(err)
 			}
-			(&system{t: t}).eventually("the node is ready", func() bool {
-				code, _ := request(t, http.MethodGet, "http://"+addr+"/readyz", "")
+			nodetest.Eventually(t, "the node is ready", func() bool {
+				code, _ := nodetest.Request(t, http.MethodGet, "http://"+addr+"/readyz", "")
 				return code == http.StatusOK
 			})
 			// Signal fails if the process has already died. Wait reports that below, so the

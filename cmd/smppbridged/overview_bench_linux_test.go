@@ -23,6 +23,7 @@ import (
 	"smppbridge/cmd/internal/daemontest"
 	"smppbridge/cmd/internal/policytext"
 	"smppbridge/cmd/smppbridged/internal/node"
+	"smppbridge/cmd/smppbridged/internal/nodetest"
 	"smppbridge/store/journal/refused"
 )
 
@@ -131,7 +132,7 @@ func generateRefusals(b *testing.B, dir string, count, accounts int) {
 			span = 6 * 24 * time.Hour
 		}
 		log.Add(refusal.Submit{
-			At: now.Add(-span / time.Duration(count) * time.Duration(count-i)), Account: fmt.Sprint("shop", i%accounts), Phone: phone,
+			At: now.Add(-span / time.Duration(count) * time.Duration(count-i)), Account: fmt.Sprint("shop", i%accounts), Phone: nodetest.Phone,
 			Status: "ESME_RINVDFTMSGID", Reason: []string{"no_template", "rate", "opted_out"}[i/accounts%3],
 		})
 		if i%25_000 == 0 { // A search writes the queue, before it is full.
@@ -207,7 +208,7 @@ func (d *benchDaemon) await(b *testing.B, method, path, body, text string) {
 				return
 			}
 		}
-		if time.Since(began) > waitTimeout {
+		if time.Since(began) > nodetest.WaitTimeout {
 			b.Fatalf("%s %s: answer = %.200s, error = %v; want %q", method, path, answer, err, text)
 		}
 	}

@@ -16,6 +16,8 @@ import (
 	"testing"
 	"time"
 
+	"smppbridge/cmd/internal/daemontest"
+	"smppbridge/cmd/smppbridged/internal/nodetest"
 	"smppbridge/smpp"
 	"smppbridge/smpp/smpptest"
 )
@@ -39,12 +41,12 @@ func newFakeSystemd(t *testing.T) *fakeSystemd {
 	t.Helper()
 	d := &fakeSystemd{
 		t: t, dir: filepath.Dir(newCrashRig(t).config), stored: make(map[string]*os.File), stderr: t.Output(), data: t.TempDir(), bootstrap: true,
-		plain: freeAddr(t), secure: freeAddr(t), api: freeAddr(t), admin: freeAddr(t), cluster: freeAddr(t),
+		plain: nodetest.FreeAddr(t), secure: nodetest.FreeAddr(t), api: nodetest.FreeAddr(t), admin: nodetest.FreeAddr(t), cluster: nodetest.FreeAddr(t),
 	}
-	writePair(t, d.dir+"/tls.crt", d.dir+"/tls.key")
+	nodetest.WritePair(t, d.dir+"/tls.crt", d.dir+"/tls.key")
 	// The daemon treats the content "missing" as an absent secret. It needs this secret only if
 	// callback.listen is set.
-	write(t, d.dir+"/callback_secret", "missing")
+	daemontest.WriteFile(t, d.dir+"/callback_secret", "missing")
 	var err error
 	if d.socket, err = net.ListenUnixgram("unixgram", &net.UnixAddr{Name: "@smppbridge-test-" + d.admin}); err != nil {
 		t.Fatal(err)
@@ -61,7 +63,7 @@ func newFakeSystemd(t *testing.T) *fakeSystemd {
 
 func (d *fakeSystemd) start() {
 	d.t.Helper()
-	write(d.t, d.dir+"/node.yaml", fmt.Sprintf(`
+	daemontest.WriteFile(d.t, d.dir+"/node.yaml", fmt.Sprintf(`
 node_id: n1
 data_dir: %q
 smpp: {listen: %q, tls: {listen: %q, cert_file: tls.crt, key_file: tls.key}}
@@ -71,7 +73,7 @@ cluster: {listen: %q, bootstrap: %v}
 callback: {listen: %q, secret_file: $CREDENTIALS_DIRECTORY/callback_secret}
 credentials: {default: {source: file, file: $CREDENTIALS_DIRECTORY/key}}
 `, d.data, d.plain, d.secure, d.api, d.admin, d.cluster, d.bootstrap, d.callback))
-	d.cmd = exec.Command("sh", "-c", `export LISTEN_PID=$$; exec "$0" run --config "$1"`, buildDaemon(d.t), d.dir+"/node.yaml")
+	d.cmd = exec.Command("sh", "-c", `export LISTEN_PID=$$; exec "$0" run --config "$1"`, nodetest.BuildDaemon(d.t), d.dir+"/node.yaml")
 	var names []string
 	for name, f := range d.stored {
 		names, d.cmd.ExtraFiles = append(names, name), append(d.cmd.ExtraFiles, f)
@@ -94,7 +96,7 @@ func (d *fakeSystemd) kill() {
 // await handles notifications until one contains the given line.
 func (d *fakeSystemd) await(line string) {
 	d.t.Helper()
-	_ = d.socket.SetReadDeadline(time.Now().Add(waitTimeout))
+	_ = d.socket.SetReadDeadline(time.Now().Add(nodetest.WaitTimeout))
 	text, control := make([]byte, 4096), make([]byte, 128)
 	for {
 		n, controlLen, _, _, err := d.socket.ReadMsgUnix(text, control)
@@ -123,7 +125,7 @@ func (d *fakeSystemd) dial(addr string) net.Conn {
 		d.t.Fatal(err)
 	}
 	d.t.Cleanup(func() { conn.Close() })
-	_ = conn.SetDeadline(time.Now().Add(waitTimeout))
+	_ = conn.SetDeadline(time.Now().Add(nodetest.WaitTimeout))
 	return conn
 }
 
@@ -131,7 +133,7 @@ func (d *fakeSystemd) dial(addr string) net.Conn {
 func (d *fakeSystemd) bind(conn net.Conn) {
 	d.t.Helper()
 	e := smpptest.New(d.t, conn)
-	e.Timeout = waitTimeout
+	e.Timeout = nodetest.WaitTimeout
 	e.MustBind(smpp.Transceiver, "crash", "secret")
 	conn.Close()
 }
@@ -173,7 +175,7 @@ func TestSystemdLeavesNoClientWaiting(t *testing.T) {
 		stored      int
 		change      func(*fakeSystemd)
 	}{
-		{"changed address", "READY=1", 3, func(d *fakeSystemd) { d.plain = freeAddr(d.t) }},
+		{"changed address", "READY=1", 3, func(d *fakeSystemd) { d.plain = nodetest.FreeAddr(d.t) }},
 		{"port moves to the admin listener", "READY=1", 3, func(d *fakeSystemd) { d.plain, d.admin = d.admin, d.plain }},
 		{"the node is not a cluster member yet", "READY=1", 0, func(d *fakeSystemd) { d.data, d.bootstrap = d.dir+"/new", false }},
 		{"failed start", "STOPPING=1", 0, func(d *fakeSystemd) { d.data = d.dir + "/key/data" }},
@@ -205,8 +207,8 @@ func TestSystemdMissingCredentialsAreNamed(t *testing.T) {
 	t.Parallel()
 	d := newFakeSystemd(t)
 	var out strings.Builder
-	d.stderr, d.callback = &out, freeAddr(t)
-	write(t, d.dir+"/key", "missing")
+	d.stderr, d.callback = &out, nodetest.FreeAddr(t)
+	daemontest.WriteFile(t, d.dir+"/key", "missing")
 	d.start()
 	_ = d.cmd.Wait()
 	for _, want := range []string{"/etc/smppbridge/key is missing", "/etc/smppbridge/callback_secret is missing"} {
@@ -228,8 +230,8 @@ func TestSystemdBrokenLogHasMetric(t *testing.T) {
 	d.stderr = w
 	d.start()
 	d.await("STATUS=ready")
-	(&system{t: t}).eventually("the metrics report a broken log and lost lines", func() bool {
-		_, text := request(t, http.MethodGet, "http://"+d.admin+"/metrics", "")
+	nodetest.Eventually(t, "the metrics report a broken log and lost lines", func() bool {
+		_, text := nodetest.Request(t, http.MethodGet, "http://"+d.admin+"/metrics", "")
 		return strings.Contains(text, "\nsmppbridge_log_broken 1\n") && !strings.Contains(text, "\nsmppbridge_log_lines_lost_total 0\n")
 	})
 }

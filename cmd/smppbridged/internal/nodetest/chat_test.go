@@ -1,0 +1,184 @@
+package nodetest
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"smppbridge/bridge/aliyun/aliyunsim"
+	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/smppbridged/internal/node"
+	"smppbridge/cmd/smppbridged/internal/service"
+	"smppbridge/configs"
+	"smppbridge/smpp"
+	"smppbridge/store"
+	"smppbridge/store/journal"
+)
+
+// A chatGroup is a group of WeCom with a robot.
+type chatGroup struct {
+	mu    sync.Mutex
+	texts []string // guarded by mu
+}
+
+// connect starts the robot, and returns an option that makes a node post to it.
+func (g *chatGroup) connect(t *testing.T) func(*node.Options) {
+	robot := serveHTTP(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		var post struct{ Text struct{ Content string } }
+		g.mu.Lock()
+		defer g.mu.Unlock()
+		if json.NewDecoder(r.Body).Decode(&post) != nil || r.FormValue("key") != callbackSecret {
+			fmt.Fprint(w, `{"errcode":93000,"errmsg":"invalid webhook url"}`)
+			return
+		}
+		g.texts = append(g.texts, post.Text.Content)
+		fmt.Fprint(w, `{"errcode":0,"errmsg":"ok"}`)
+	}))
+	file := filepath.Join(t.TempDir(), "robot")
+	// The tests fail if a log has this key.
+	Want(t, "error of WriteFile", os.WriteFile(file, []byte(robot.URL+"/cgi-bin/webhook/send?key="+callbackSecret), 0o600), nil)
+	return func(o *node.Options) { o.Notify.URLFile, o.NotifyEvery = file, 100*time.Millisecond }
+}
+
+// posts counts the posts about the balance that contain the text.
+func (g *chatGroup) posts(text string) (n int) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	for _, post := range g.texts {
+		if strings.Contains(post, "余额不足") && strings.Contains(post, text) {
+			n++
+		}
+	}
+	return n
+}
+
+func TestEmptyBalanceIsPostedOnceAndRecovers(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		var group chatGroup
+		f := StartThree(t, group.connect(t), WithoutBatching)
+		leader, other := f.Leader()
+		c, balance := other.Bind("test", smpp.Transceiver), aliyunsim.Fault{Kind: aliyunsim.FaultBusiness, Code: "isv.AMOUNT_NOT_ENOUGH", Suffix: "0001"}
+		severity := func() string {
+			list := decoded[adminapi.Problems](other, "/v1/problems").Problems
+			if i := slices.IndexFunc(list, func(p adminapi.Problem) bool { return p.Kind == adminapi.KindRoute }); i >= 0 {
+				return list[i].Severity
+			}
+			return ""
+		}
+		c.Receipt(c.MustSubmit(Phone, "hello"))
+		other.fault(balance)
+		c.MustSubmit("13900000001", "hello")
+		other.Eventually("one refused message is a warning", func() bool { return severity() == adminapi.SeverityWarning })
+		Want(t, "posts for one refused message", group.posts(""), 0)
+
+		balance.Suffix = ""
+		other.fault(balance)
+		c.MustSubmit("13900000002", "hello")
+		other.Eventually("the group hears of the problem", func() bool { return group.posts("下一步：请到服务商控制台充值") > 0 })
+		user := userAt(t, other.HTTPAddr.String())
+		user.browse(200, "/routes").shows(`"verdict bad"`, "Top up the account", `href="/manual/configs/RUNBOOK.md#route-stopped"`, `!<a href="/routes">Alibaba`)
+
+		other.Eventually("the post is recorded", func() bool { return other.Store.RecordCount("notified") > 0 })
+		other.Eventually("the transfer", func() bool { return leader.Cluster.Transfer(t.Context(), other.Opts.NodeID) == nil })
+		Want(t, "error of SetFaults", other.Sim.SetFaults(nil), nil)
+		c.Receipt(c.MustSubmit(Phone, "hello again"))
+		other.Eventually("the group hears of the recovery", func() bool { return group.posts("恢复】") > 0 })
+		Want(t, "posts", group.posts(""), 2)
+		Want(t, "severity after the recovery", severity(), "")
+		leader.Eventually("the former leader's page has no problem", func() bool {
+			return !strings.Contains(userAt(t, leader.HTTPAddr.String()).browse(200, "/routes").html, "Top up the account")
+		})
+	})
+}
+
+// reports returns the daily posts about a day.
+func (g *chatGroup) reports(day journal.Day) []string {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return slices.DeleteFunc(slices.Clone(g.texts), func(post string) bool { return !strings.Contains(post, "【日报】"+day.String()) })
+}
+
+func TestDailyPostCountsYesterday(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		today := journal.DayOf(time.Now())
+		var group chatGroup
+		s := StartSystem(t, group.connect(t), func(o *node.Options) { o.Notify.DailyAt = "00:00" })
+		s.Eventually("the first post", func() bool { return len(group.reports(today-1)) > 0 })
+		s.restart()
+
+		c := s.Bind("test", smpp.Transceiver)
+		s.fault(aliyunsim.Fault{Kind: aliyunsim.FaultBusiness, Code: "isv.MOBILE_NUMBER_ILLEGAL", Count: 1})
+		for _, text := range []string{"one", "two", "three"} {
+			c.Receipt(c.MustSubmit(Phone, text))
+		}
+		s.Bind("otp", smpp.Transmitter).submit(Phone, "no template")
+		rootOf(s).expect(200, `POST /v1/brakes {"kind":"account","name":"otp"}`)
+		awaitProblem(s, "Braked", "otp")
+		s.importAll()
+
+		tomorrow := node.NewDailyPost(s.Node)
+		tomorrow.Now = today.End
+		defer service.Background(tomorrow.Run).Wait()
+		s.Eventually("the next post", func() bool { return len(group.reports(today)) > 0 })
+		wantTexts(t, group.reports(today)[0], "受理 3 条：送达 2，失败 1，其他 0", "拒绝 1 条", "费用 0.00", "没有单价", "【警告】账号 otp 已暂停", "!偏低")
+		Want(t, "posts across the restart", len(group.reports(today-1)), 1)
+	})
+}
+
+func TestDailyPostNamesSilentAccounts(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		today := journal.DayOf(time.Now())
+		daysAgo := map[string][]journal.Day{
+			"died": {14, 7, 1}, Phone: {14, 7}, "alive": {14, 7, 0}, "new": {7}, "rare": {14}, "weekdays": {15, 8, 1}, "removed": {14, 7},
+		}
+		for i := range 200 {
+			daysAgo[fmt.Sprint("more-accounts", i)] = []journal.Day{14, 7}
+		}
+		history, err := journal.Open(journal.Config{Dir: t.TempDir()})
+		Want(t, "error of Open", err, nil)
+		defer history.Close()
+		policy, batch := &configs.Policy{}, store.StepBatch{Lineage: store.Lineage{1}, Previous: store.Lineage{1}, First: 1}
+		for account, days := range daysAgo {
+			if account != "removed" {
+				policy.Accounts = append(policy.Accounts, configs.Account{SystemID: account})
+			}
+			for _, ago := range days {
+				batch.Last++
+				at := (today - ago).Start().UnixMilli()
+				batch.Add(&store.Step{
+					Kind: store.StepAccepted, State: store.StateAccepted, Index: batch.Last, Number: store.Number(batch.Last),
+					At: at, AcceptedAt: at, Account: account, Phone: Phone,
+				})
+			}
+		}
+		Want(t, "error of Append", history.Append(&batch), nil)
+		Want(t, "error of Sync", history.Sync(t.Context()), nil)
+
+		var group chatGroup
+		s := StartSystem(t, group.connect(t), func(o *node.Options) { o.Notify.DailyAt = "00:00" })
+		s.Eventually("the first post", func() bool { return len(group.reports(today-1)) > 0 })
+		wantTexts(t, group.reports(today - 1)[0], "!账号")
+		rootOf(s).expect(200, `POST /v1/brakes {"kind":"account","name":"otp"}`)
+		awaitProblem(s, "Braked", "otp")
+
+		tomorrow := node.NewDailyPost(s.Node)
+		tomorrow.Now, tomorrow.Messages.Journal = today.End, history
+		tomorrow.Policy = func() *configs.Policy { return policy }
+		defer service.Background(tomorrow.Run).Wait()
+		s.Eventually("the next post", func() bool { return len(group.reports(today)) > 0 })
+		post := group.reports(today)[0]
+		wantTexts(t, post, "客户端："+Phone[:3]+"****"+Phone[7:]+", died, more-accounts0, ", "账号 otp 已暂停")
+		named := strings.Count(post, "more-accounts")
+		wantTexts(t, post, fmt.Sprintf("另有 %d 个", 200-named))
+		if len(post) > 2048 || named < 50 {
+			t.Errorf("a post of %d bytes names %d accounts; want it to use the room, up to 2048 bytes", len(post), named)
+		}
+	})
+}

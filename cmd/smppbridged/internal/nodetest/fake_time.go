@@ -1,0 +1,116 @@
+package nodetest
+
+import (
+	"flag"
+	"net/http"
+	"net/netip"
+	"runtime/debug"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"smppbridge/cluster/testdata/faketime"
+	"smppbridge/cluster/testdata/memnet"
+	"smppbridge/cmd/internal/daemontest"
+	"smppbridge/configs"
+)
+
+// fakeStart is a Tuesday morning, far from the hours at which a quota or a class changes.
+// It begins a minute, so a short test lies in one window of a limit per minute.
+var fakeStart = time.Date(2026, 11, 24, 10, 0, 0, 0, configs.ChinaTime)
+
+// A bubble is the world of a test in fake time.
+type bubble struct {
+	outer   *testing.T // the test outside the bubble
+	network *memnet.Network
+	local   *memnet.Process // owns the sockets of 127.0.0.1
+	sockets sync.Map        // the TCP address that stands for a Unix socket, by its path
+}
+
+// current is nil in real time. One variable is enough, because no other test runs beside a bubble.
+var current atomic.Pointer[bubble]
+
+// InFakeTime runs a test in a synctest bubble, on a network in memory. Neither the test nor its
+// parents may call t.Parallel.
+func InFakeTime(outer *testing.T, test func(*testing.T)) {
+	outer.Helper()
+	defer current.Store(nil)
+	// The OpenID Connect login and the Tencent simulator use the default transport.
+	defer func(old http.RoundTripper) { http.DefaultTransport = old }(http.DefaultTransport)
+	faketime.Test(outer, func(t *testing.T) {
+		time.Sleep(time.Until(fakeStart))
+		b := &bubble{outer: outer, network: memnet.New()}
+		b.local = b.newProcess(t, "127.0.0.1")
+		current.Store(b)
+		http.DefaultTransport = &http.Transport{DialContext: dialContext}
+		test(t)
+	})
+}
+
+// latency lets the time pass while a test sends requests.
+const latency = 250 * time.Microsecond
+
+func (b *bubble) newProcess(t *testing.T, ip string) *memnet.Process {
+	p := b.network.NewProcess(ip, ip)
+	p.Latency = func(netip.AddrPort) time.Duration { return latency }
+	t.Cleanup(p.Kill)
+	return p
+}
+
+// RunInFakeTime runs a subtest in a bubble of its own.
+func RunInFakeTime(t *testing.T, name string, test func(*testing.T)) {
+	t.Helper()
+	t.Run(name, func(t *testing.T) { InFakeTime(t, test) })
+}
+
+// Subtest is t.Run inside a bubble, for cases that share nodes. The bubble's own t refuses Run.
+func Subtest(t *testing.T, name string, test func(*testing.T)) (passed bool) {
+	t.Helper()
+	passed = current.Load().outer.Run(name, func(t *testing.T) {
+		returned := false
+		defer func() {
+			if p := recover(); p != nil {
+				panic(p)
+			}
+			if !returned && !t.Skipped() {
+				t.FailNow() // A shared helper may have ended the case with the bubble's t.
+			}
+		}()
+		test(t)
+		returned = true
+	})
+	if !passed {
+		t.Fail()
+	}
+	return passed
+}
+
+// NeedsRealTime marks a short test with real sockets or signals. It runs with LONG=1, and under the
+// race detector.
+func NeedsRealTime(t *testing.T) {
+	t.Helper()
+	build, ok := debug.ReadBuildInfo()
+	if !ok || !slices.Contains(build.Settings, debug.BuildSetting{Key: "-race", Value: "true"}) {
+		daemontest.SkipIfShort(t)
+	}
+}
+
+// runInRealTime runs a parallel subtest that [NeedsRealTime]. It waits for all serial subtests.
+func runInRealTime(t *testing.T, name string, test func(*testing.T)) {
+	t.Helper()
+	t.Run(name, func(t *testing.T) {
+		NeedsRealTime(t)
+		t.Parallel()
+		test(t)
+	})
+}
+
+// Main runs the tests in fake time in turn, and then the parallel ones in real time.
+func Main(m *testing.M) {
+	// Tests in real time mostly wait, so many fit on a small machine. The -parallel flag overrides this.
+	_ = flag.Set("test.parallel", "12")
+	daemontest.ClearEnvironment()
+	m.Run()
+}

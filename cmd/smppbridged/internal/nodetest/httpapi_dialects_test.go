@@ -1,0 +1,98 @@
+package nodetest
+
+import (
+	"fmt"
+	"io"
+	"io/fs"
+	"net/http"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"smppbridge/cmd/smppbridged/internal/node"
+)
+
+const testDialects = `dialects:
+  - {name: kannel, like: kannel}
+  - {name: digit, path: /sms.asp, charset: gbk, fields: {account: u, password: p, phone: m, content: c}, answer: {ok: "0", refused: "1", status: 200}}
+  - name: his
+    path: /sms.aspx
+    fields: {phone: mobile, ref: serial}
+    empty: [sendTime]
+    answer: {type: application/json, ok: '{"ok":${count}}', refused: '{"code":${code}}'}
+  - {name: key, path: /v2/send.json, account: old, fields: {password: apikey}, answer: {ok: OK}}
+`
+
+func addDialects(o *node.Options) { o.Policy = append(o.Policy, testDialects...) }
+
+// callDialect returns the status and the body. It replaces PW by the password.
+func (s *System) callDialect(line, body string, header ...string) string {
+	s.T.Helper()
+	method, target, _ := strings.Cut(strings.ReplaceAll(line, "PW", password), " ")
+	req, _ := http.NewRequestWithContext(s.T.Context(), method, "http://"+s.APIAddr.String()+target, strings.NewReader(strings.ReplaceAll(body, "PW", password)))
+	if req.Close = true; header != nil {
+		req.Header.Set(header[0], header[1])
+	}
+	resp, err := http.DefaultClient.Do(req)
+	if err != nil {
+		s.T.Fatal(err)
+	}
+	defer resp.Body.Close()
+	answer, err := io.ReadAll(resp.Body)
+	Want(s.T, "read error", err, nil)
+	Want(s.T, "Cache-Control", resp.Header.Get("Cache-Control"), "no-store")
+	return fmt.Sprint(resp.StatusCode, " ", string(answer))
+}
+
+func TestDialects(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		s := StartSystem(t, devAccounts(t, "old, dedupe: 1h, dialects: [kannel, digit, his, key]"), addDialects)
+		const kannel, accepted, wrongLogin = "/cgi-bin/sendsms?text=private&to=+8613800138000", "202 0: Accepted for delivery", "403 Authorization failed for sendsms"
+		const his = "account=old&password=PW&mobile=13800138002;12;13800138003&serial=7&content="
+		for _, tt := range [][3]string{
+			{"GET " + kannel + "&user=old&pass=PW&dlr-url=x", "", accepted},
+			{"GET " + kannel + "&user=old&pass=PW", "", accepted}, // a duplicate
+			{"HEAD " + kannel + "1&user=old&pass=PW", "", "405 "},
+			{"GET " + kannel + "&user=old&pass=private", "", wrongLogin},
+			{"GET " + kannel + "&user=test&pass=PW", "", wrongLogin},
+			{"GET " + kannel, "", wrongLogin},
+			{"GET " + kannel + "&user=old&pass=PW&charset=x", "", "400 charset: is unknown"},
+			{"GET /sms.asp?u=old&p=PW&m=13800138001&c=%C4%E3%BA%C3", "", "200 0"},
+			{"GET /sms.asp?u=old&p=PW&m=12&c=private", "", "200 1"},
+			{"POST /sms.aspx", his + "private&sendTime=", `200 {"ok":2}`},
+			{"POST /sms.aspx", strings.Replace(his, ";12", "", 1) + "other", `409 {"code":19}`},
+			{"POST /sms.aspx", his + "private&sendTime=1", `400 {"code":196}`},
+			{"POST /v2/send.json", `{"apikey":"PW","phone":13800138004,"content":"private"}`, "200 OK"},
+			{"POST /v2/send.json", `{"apikey":"PW",`, "400 body: is not a valid JSON object"},
+		} {
+			Want(t, tt[0]+" "+tt[1], s.callDialect(tt[0], tt[1]), tt[2])
+		}
+		Want(t, "answer to a web page", s.callDialect("GET "+kannel+"1&user=old&pass=PW", "", "Sec-Fetch-Site", "cross-site")[:3], "403")
+		s.Eventually("five SMS", func() bool { return len(s.Sim.Ledger()) >= 5 })
+		wantSMS(s, 5)
+		Want(t, "the GBK text arrives", strings.Contains(fmt.Sprint(s.Sim.Ledger()), "你好"), true)
+
+		for range 2 {
+			Want(t, "deferred", s.callDialect("GET "+kannel+"&user=old&pass=PW&deferred=5", ""), accepted)
+			s.Sync()
+		}
+		Want(t, "id after a repeated deferred request", newApplication(s, "old").send(plainSMSTo(`"13800138009"`)).id(), "0000000007")
+
+		s.shows("/v1/accounts/old", "field sendTime: is not supported", "field body: is not a valid JSON object")
+		for account, finding := range map[string]string{"old": "does not call", "test": "does not list kannel"} {
+			_, text := s.admin(http.MethodGet, "/v1/accounts/"+account)
+			Want(t, account+" has the finding: "+finding, strings.Contains(text, finding), true)
+		}
+		_, written := s.admin(http.MethodGet, "/metrics")
+		written += s.Logs.String()
+		Want(t, "walk error", filepath.WalkDir(s.Opts.DataDir, func(path string, d fs.DirEntry, _ error) error {
+			if d != nil && d.Type().IsRegular() {
+				content, _ := os.ReadFile(path) // The node may have deleted the file.
+				written += string(content)
+			}
+			return nil
+		}), nil)
+		Want(t, "the node has written the password", strings.Contains(written, password), false)
+	})
+}

@@ -1,0 +1,195 @@
+package nodetest
+
+import (
+	"fmt"
+	"net/http"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/cmpp"
+	"smppbridge/cmd/smppbridged/internal/node"
+	"smppbridge/cmd/smppbridged/internal/service"
+	"smppbridge/smpp"
+	"smppbridge/store/journal"
+)
+
+// shippedText matches the simulator's template SMS_100000002, which the account "otp" lacks.
+func shippedText(i int) string {
+	return fmt.Sprintf("尊敬的王伟，您的订单A%d已发货，请注意查收。", i)
+}
+func keptPhone(i int) string { return fmt.Sprint(13900000000 + i) }
+
+func addShippedTemplate(c userClient) browsedPage {
+	return c.browse(200, "/accounts/otp/texts/add", "template", "SMS_100000002", "kind.name", "name", "kind.order", "alnum")
+}
+
+func TestConsoleKeepsTextsAndSendsThem(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		s := StartSystem(t)
+		c := userAt(t, s.HTTPAddr.String())
+		const texts, kept = "/accounts/otp/texts", "/accounts/otp/kept"
+		hasWarning := func() bool { return strings.Contains(c.browse(200, "/").html, kept) }
+		offer := c.browse(200, texts)
+		offer.shows("also delivered ones", "stays “failed”", "no longer sees a refusal")
+		offer.submit(200, "Keep unmatched texts").shows("now keeps")
+		c.browse(200, kept).shows("No kept text")
+		c.browse(404, "/accounts/nobody/kept")
+
+		esme := s.Bind("otp", smpp.Transceiver)
+		Want(t, "err", esme.Receipt(esme.MustSubmit(keptPhone(0), shippedText(0))).Err, "031")
+		s.Eventually("the first kept text is a warning", hasWarning)
+		c.browse(200, "/").shows("The oldest is deleted at 20")
+		for i := 1; i < 12; i++ {
+			esme.MustSubmit(keptPhone(i), shippedText(i))
+		}
+		c.browse(200, texts).shows("The sample has 12 texts")
+		_, metrics := s.admin(http.MethodGet, "/metrics")
+		Want(t, "they count as refused", strings.Contains(metrics, `recent_failures{account="otp",kind="submit"} 12`), true)
+		Want(t, "they count as failed", strings.Contains(metrics, `recent_failures{account="otp",kind="message"}`), false)
+		c.browse(200, kept).shows(`data-unsent="12" data-matching="0"`, "still no template")
+
+		added := addShippedTemplate(c)
+		added.shows(`data-unsent="12" data-matching="12"`, "only when you say so")
+		c.with("Accept-Language", "zh").browse(200, kept).shows("补发 12 条")
+		c.expect(200, `POST /v1/accounts/otp/kept {"since":"2999-01-01T00:00:00Z"}`)
+		c.browse(400, kept, "ended_by", "yesterday")
+		esme.MustSubmit(keptPhone(0), shippedText(0))
+		added.submit(200, "Send 12").shows("11 kept texts are queued", "No kept text")
+		added.submit(200, "Send 12").shows("0 kept texts are queued")
+		wantSMS(s, 12)
+		s.Eventually("the warning ends", func() bool { return !hasWarning() })
+
+		c.browse(200, texts).submit(200, "Stop keeping")
+		status, _ := esme.submit(Phone, "没有这个模板")
+		Want(t, "status without the key", status, smpp.StatusInvDftMsgID)
+		c.browse(409, kept).shows("Turn it on again")
+		viewer, _ := s.addStaff()
+		viewer.browse(403, kept)
+	})
+}
+
+func TestKeptTextsSurviveKilledLeader(t *testing.T) {
+	t.Parallel()
+	const short, all = 200, 210
+	f := PrepareThree(t)
+	killLeader := f.startWithProcess()
+	s, survivors := f.Nodes[1], f.Nodes[1:]
+	c := userAt(t, s.HTTPAddr.String())
+	s.keepUnmatched()
+	s.Sync()
+	submit := func(esme *client, i int) {
+		if i < short {
+			esme.MustSubmit(keptPhone(i), shippedText(i))
+			return
+		}
+		for seq, part := range strings.SplitAfterN(shippedText(i), "，", 2) {
+			esme.MustSubmit(keptPhone(i), part, func(m *smpp.SubmitSM) {
+				m.ESMClass = smpp.ESMClassUDHI
+				m.ShortMessage = string(smpp.Concat{Ref: 9, Total: 2, Seq: byte(seq + 1)}.AppendUDH(nil)) + m.ShortMessage
+			})
+		}
+	}
+	send := func(s *System, q adminapi.KeptRequest) (adminapi.Kept, error) {
+		return adminapi.SendKept.Call(t.Context(), adminapi.Client{Addr: s.HTTPAddr.String()}, q, nil, "otp")
+	}
+	awaitUnsent := func(n int) {
+		for _, s := range survivors {
+			s.Eventually(fmt.Sprint(n, " unsent texts"), func() bool {
+				kept, err := send(s, adminapi.KeptRequest{DryRun: true})
+				return err == nil && kept.Unsent == n
+			})
+		}
+	}
+	esme := s.Bind("otp", smpp.Transmitter)
+	for i := range all {
+		submit(esme, i)
+	}
+	killLeader()
+	awaitUnsent(all)
+	Want(t, "SMS before the template", len(f.Sim.Ledger()), 0)
+
+	addShippedTemplate(c).shows(`data-matching="210"`)
+	esme = s.Bind("otp", smpp.Transmitter)
+	for _, i := range []int{0, 1, 100, short - 1, short, all - 1} {
+		submit(esme, i)
+	}
+	awaitUnsent(all - 6)
+	var admins sync.WaitGroup
+	for _, s := range survivors {
+		admins.Go(func() {
+			if _, err := send(s, adminapi.KeptRequest{}); err != nil {
+				t.Error(err)
+			}
+		})
+	}
+	admins.Wait()
+	awaitUnsent(0)
+	wantSMS(s, all)
+	for i := range all {
+		Want(t, "SMS to "+keptPhone(i), s.SMSCount(keptPhone(i)), 1)
+	}
+}
+
+func (s *System) keepUnmatched() {
+	userAt(s.T, s.HTTPAddr.String()).expect(200, `POST /v1/accounts/otp/settings {"settings":{"keep_unmatched":"true"}}`)
+}
+
+func TestOldKeptTextsCanBeLeftOut(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		api := newDatedAPI(t) // The node shares its clock.
+		api.set(-30 * time.Hour)
+		s := api.startNode(t, api.option)
+		s.keepUnmatched()
+		for i, age := range []time.Duration{2 * time.Hour, 0} {
+			s.Bind("otp", smpp.Transmitter).MustSubmit(keptPhone(i), shippedText(i))
+			api.set(-age)
+			s.restart()
+		}
+		s.Bind("otp", smpp.Transmitter).MustSubmit(keptPhone(2), shippedText(2))
+		offer := addShippedTemplate(userAt(t, s.HTTPAddr.String()))
+		offer.shows("Send 1 kept text", "Send 2 kept texts", "Send 3 kept texts")
+		offer.submit(200, "Send 2").shows("2 kept texts are queued", `data-unsent="1" data-matching="1"`)
+	})
+}
+
+func TestKeptTextIsInTheDailyPost(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		var group chatGroup
+		s := StartSystem(t, group.connect(t), func(o *node.Options) { o.Notify.DailyAt = "00:00" })
+		s.keepUnmatched()
+		s.Bind("otp", smpp.Transmitter).MustSubmit(keptPhone(0), shippedText(0))
+		awaitProblem(s, "TextsKept", "otp")
+		day, post := journal.DayOf(time.Now()), node.NewDailyPost(s.Node)
+		post.Now = day.End
+		defer service.Background(post.Run).Wait()
+		s.Eventually("the post", func() bool { return len(group.reports(day)) > 0 })
+		wantTexts(t, group.reports(day)[0], "otp：有短信因没有模板而暂存", "（北京时间）删除")
+	})
+}
+
+func TestCMPPKeepsTexts(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		s := startCMPP(t, []string{"a, templates: [SMS_100000001], keep_unmatched: true"})
+		var phones []string
+		for _, v := range []cmpp.Version{cmpp.V2, cmpp.V3} {
+			c, group := s.login(v, "a"), cmppNumbers(fmt.Sprint("139", byte(v)), 4)
+			for _, to := range [][]string{group[:1], group[1:]} {
+				text, _ := smpp.EncodeText(smpp.DataCodingUCS2, 0, shippedText(0))
+				m := sms(text, to...)
+				m.Format = cmpp.FormatUCS2
+				id := c.accepts(m)
+				for i, phone := range to {
+					Want(t, "a kept text is delivered", c.report(id, i, phone).Stat == "DELIVRD", false)
+				}
+			}
+			phones = append(phones, group...)
+		}
+		s.shows("/metrics", `recent_failures{account="a",kind="submit"} 8`, `kept_texts{account="a"} 8`)
+		added := userAt(t, s.HTTPAddr.String()).browse(200, "/accounts/a/texts/add", "template", "SMS_100000002", "kind.name", "name", "kind.order", "alnum")
+		added.submit(200, "Send 8").shows("8 kept texts are queued")
+		wantSMS(s, len(phones))
+	})
+}

@@ -1,0 +1,5 @@
+package nodetest
+
+import "testing"
+
+func TestMain(m *testing.M) { Main(m) }

@@ -1,0 +1,113 @@
+package nodetest
+
+import (
+	"context"
+	"net/http"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus/testutil"
+
+	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/smppbridged/internal/node"
+	"smppbridge/configs"
+	"smppbridge/smpp"
+)
+
+func watching(path string) func(*node.Options) {
+	return func(o *node.Options) {
+		o.Node.Policy = configs.NodePolicy{File: path, Follow: true, Watch: configs.Duration(10 * time.Millisecond)}
+	}
+}
+
+// mountConfigMap writes a policy document to dir, imitating how Kubernetes updates a mounted
+// ConfigMap. The files go into a new subdirectory, which then becomes the target of the symlink
+// "..data".
+func mountConfigMap(t *testing.T, dir, doc string) {
+	t.Helper()
+	data, err := os.MkdirTemp(dir, "..version")
+	Want(t, "MkdirTemp error", err, nil)
+	base, accounts, _ := strings.Cut(doc, "accounts:")
+	for name, text := range map[string]string{"base.yaml": base, "accounts.yaml": "accounts:" + accounts} {
+		Want(t, "WriteFile error", os.WriteFile(filepath.Join(data, name), []byte(text), 0o600), nil)
+	}
+	Want(t, "Symlink error", os.Symlink(filepath.Base(data), filepath.Join(dir, "..data_tmp")), nil)
+	Want(t, "Rename error", os.Rename(filepath.Join(dir, "..data_tmp"), filepath.Join(dir, "..data")), nil)
+}
+
+// versionAfterPolls makes a node poll its policy file n times, and returns the current policy
+// version.
+func versionAfterPolls(s *System, n int) int {
+	for range n {
+		s.PolicyFile.Poll(s.T.Context())
+	}
+	s.Sync()
+	return int(s.Store.Policy().Version)
+}
+
+func TestThreeWatchingNodesMakeOneVersion(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		dir := t.TempDir()
+		nodes := StartThree(t, watching(dir)).Nodes
+		a, b := nodes[0], nodes[1]
+		withBurst := func(n string) string { return strings.Replace(string(a.Opts.Policy), "burst: 5", "burst: "+n, 1) }
+		mountConfigMap(t, dir, withBurst("6"))
+		ctx, cancel := context.WithCancel(t.Context())
+		defer cancel()
+		done := make(chan bool, len(nodes))
+		for _, s := range nodes {
+			go func() { s.ReloadOn(ctx, nil, "", nil); done <- true }()
+		}
+		a.Eventually("a new version", func() bool { return a.Store.Policy().Version > 1 })
+		cancel()
+		for range nodes {
+			<-done
+		}
+		for _, s := range nodes {
+			Want(t, "policy version after one change", versionAfterPolls(s, 2), 2)
+		}
+		before := string(a.Store.Policy().Doc)
+		mountConfigMap(t, dir, withBurst("7"))
+		Want(t, "policy version after one poll", versionAfterPolls(a, 1), 2)
+		Want(t, "policy version after two polls", versionAfterPolls(a, 1), 3)
+		postPolicy(a, adminapi.PolicyRequest{Document: before}, http.StatusOK)
+		Want(t, "policy version after a rollback", versionAfterPolls(a, 2), 4)
+		Want(t, "policy version after the second node has polled", versionAfterPolls(b, 2), 4)
+		mountConfigMap(t, dir, withBurst("many"))
+		Want(t, "policy version with an invalid file", versionAfterPolls(b, 4), 4)
+		Want(t, "logged errors", strings.Count(b.Logs.String(), "accounts.yaml:4: "), 1)
+		Want(t, "metric for an invalid file", testutil.ToFloat64(b.PolicyFile.Blocked), 1.0)
+		for i, burst := range []string{"8", "7"} {
+			mountConfigMap(t, dir, withBurst(burst))
+			Want(t, "policy version with burst "+burst, versionAfterPolls(b, 2), 5+i)
+		}
+		a.Sync()
+		Want(t, "policy version after the first node has seen its file again", versionAfterPolls(a, 2), 6)
+		for i, burst := range []string{"8", "9"} {
+			mountConfigMap(t, dir, withBurst(burst))
+			Want(t, "policy version after the nodes took turns", versionAfterPolls(nodes[i], 2), 7+i)
+		}
+	})
+}
+
+func TestWatchedChangeWaitsForMessages(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		file := filepath.Join(t.TempDir(), "policy.yaml")
+		s := StartSystem(t, watching(file))
+		id := s.Bind("test", smpp.Transceiver).MustSubmit(Phone, "private: later", func(m *smpp.SubmitSM) { m.ScheduleDeliveryTime = "000000003000000R" })
+		s.Opts.Policy = []byte(strings.Replace(string(s.Opts.Policy), "system_id: test", "system_id: shop", 1))
+		Want(t, "WriteFile error", os.WriteFile(file, s.Opts.Policy, 0o600), nil)
+		Want(t, "policy version while message "+id+" waits", versionAfterPolls(s, 3), 1)
+		Want(t, "the reload is refused", s.PolicyFile.Reload(t.Context(), s.Opts.Node.Policy) != nil, true)
+		s.restart()
+		Want(t, "policy version after a restart", versionAfterPolls(s, 3), 1)
+		Want(t, "metric for a blocked policy change", testutil.ToFloat64(s.PolicyFile.Blocked), 1.0)
+		code, body := Request(t, http.MethodPost, "http://"+s.HTTPAddr.String()+"/v1/cancel", `{"account":"test"}`)
+		Want(t, "status of cancel: "+body, code, http.StatusOK)
+		Want(t, "policy version after the waiting message was cancelled", versionAfterPolls(s, 1), 2)
+		Want(t, "metric for a blocked policy change", testutil.ToFloat64(s.PolicyFile.Blocked), 0.0)
+	})
+}

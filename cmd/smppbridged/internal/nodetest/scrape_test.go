@@ -1,0 +1,49 @@
+package nodetest
+
+import (
+	"fmt"
+	"net/http"
+	"strings"
+	"testing"
+
+	"smppbridge/cmd/smppbridged/internal/node"
+	"smppbridge/smpp"
+)
+
+// /metrics must stay small with 5,000 ESME accounts. Of these, 200 send messages. The idle
+// accounts must have no time series. The test uses budgets, two templates and refused submits,
+// so that many different metrics appear.
+func TestScrapeOfManyAccountsIsSmall(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		accounts, active, limit := 5000, 200, 10_000
+		if testing.Short() {
+			accounts, active, limit = 1000, 20, 2500
+		}
+		hash := hashOf(t, password)
+		s := StartSystem(t, func(o *node.Options) {
+			o.Policy = []byte(strings.ReplaceAll(string(o.Policy), "{validity:", "{cost: 0.04, validity:"))
+			for i := range accounts {
+				o.Policy = fmt.Appendf(o.Policy, "  - {system_id: a%d, password_hash: %q, sign_name: 阿里云测试, budget: {day: 9}}\n", i, hash)
+			}
+		})
+		for i := range active {
+			c, to := s.Bind(fmt.Sprint("a", i), smpp.Transmitter), fmt.Sprint(13900000000+100*i)
+			c.MustSubmit(to, "private")
+			c.MustSubmit(to, "您的验证码是471153，5分钟内有效，请勿泄露。")
+			c.submit("x", "private")
+		}
+		var page string
+		s.Eventually("/metrics has a delivery result for each active account", func() bool {
+			_, page = s.admin(http.MethodGet, "/metrics")
+			return strings.Count(page, "\nsmppbridge_bridge_results_total{") >= active
+		})
+		series := strings.Count(page, "\n") - strings.Count("\n"+page, "\n#")
+		t.Logf("series = %d", series)
+		if series >= limit {
+			t.Errorf("series = %d, want fewer than %d", series, limit)
+		}
+		if strings.Contains(page, fmt.Sprintf(`account="a%d"`, active)) {
+			t.Error("an idle account has a time series in /metrics")
+		}
+	})
+}

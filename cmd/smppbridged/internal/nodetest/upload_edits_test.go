@@ -1,0 +1,76 @@
+package nodetest
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+)
+
+const editsPath = uploadPath + "/edits"
+
+func TestConsoleEditsADraft(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		s := StartSystem(t)
+		c := userAt(t, s.HTTPAddr.String())
+		var file strings.Builder
+		for i := range 30 {
+			fmt.Fprintf(&file, "住院号%d的检查由李建国医生安排在%d楼，请准时到达。\n", 1001+i, 1+i%2)
+		}
+		const plain, freed = "的检查由李建国医生安排在${number2}楼，请准时到达。</dd>", "的检查由${text}医生安排在${number2}楼，请准时到达。</dd>"
+		page := func() browsedPage { return c.browse(200, textsPath) }
+		c.upload(303, file.String())
+
+		page().shows(plain, "!Undo")
+		page().submit(400, "Make variable", "words", "<u>王芳").shows("does not have these words", `value="&lt;u&gt;王芳"`, plain)
+		c.with("Accept-Language", "zh").browse(200, textsPath).submit(400, "改为变量", "words", "王芳").shows("草稿未修改：固定文字中没有")
+		page().submit(303, "Make variable", "words", " 李建国 ")
+		s.restart()
+		c = userAt(t, s.HTTPAddr.String())
+		page().shows(freed, "still takes all its texts (30)", "“李建国” is now in a variable")
+
+		page().submit(303, "Make fixed text", "variable", "number2")
+		fixed := page()
+		fixed.shows("由${text}医生安排在1楼", "takes only 15 of its 30 texts", `data-count="rare" data-texts="15"`)
+		fixed.submit(303, "Undo")
+		fixed.submit(303, "Undo") // A second click undoes no other edit.
+		page().shows(freed, `!data-count="rare"`)
+		records, err := s.Store.Records("upload-edits", "", 10)
+		if err != nil || len(records) != 1 || strings.Contains(string(records[0].Value), "李") {
+			t.Errorf("records = %v, %v; want one, without words", records, err)
+		}
+
+		stale := page()
+		c.upload(303, file.String()+"hello\n")
+		page().shows(plain)
+		stale.submit(409, "Make variable", "words", "医生").shows("no longer exists")
+		s.Eventually("the edits end with their upload", func() bool { return s.Store.RecordCount("upload-edits") == 0 })
+
+		_, operator := s.addStaff()
+		operator.browse(403, textsPath+"/draft", "words", "医生")
+		operator.browse(200, "/audit?since=1h").shows("Edit a draft", "undo=true", "!李建国")
+	})
+}
+
+func TestDraftEditsOnThreeNodes(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		f := StartThree(t)
+		leader, follower := f.Leader()
+		root := rootOf(follower)
+		edit := func(status int, key, places string) {
+			t.Helper()
+			root.expect(status, fmt.Sprintf(`POST %s {"draft":%q,"places":[%s]}`, editsPath, key, places))
+		}
+		const key, place = "0123456789abcdef", `{"part":2,"to":3}`
+		edit(404, key, place)
+		root.expect(200, "PUT "+uploadPath+" private")
+		edit(400, "no-key", place)
+		edit(400, key, "")
+		edit(409, key, strings.Repeat(`{},`, 1000)+place)
+		edit(200, key, place)
+		edit(200, key, place)
+		Want(t, "edits on another node", fmt.Sprint(leader.uploaded().Edits), "[{"+key+" {2 0 3}}]")
+
+		root.expect(200, "DELETE "+uploadPath)
+		leader.Eventually("no edit is left", func() bool { return leader.Store.RecordCount("upload-edits") == 0 })
+	})
+}
