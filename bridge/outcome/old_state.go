@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -114,11 +113,13 @@ func (o *Outcomes) checkOnce(ctx context.Context) error {
 	}
 	pol := o.policy.Load()
 	var routes errgroup.Group
-	var once sync.Once
+	var found atomic.Bool
 	for _, route := range slices.Sorted(maps.Keys(pol.Routes)) {
 		routes.Go(func() error {
 			return o.askSample(ctx, pol, route, sample, func(id store.AttemptID) {
-				once.Do(func() { o.holdOld(ctx, id) })
+				if !found.Swap(true) {
+					o.holdOld(ctx, id)
+				}
 			})
 		})
 	}
