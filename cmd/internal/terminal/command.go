@@ -1,6 +1,8 @@
 package terminal
 
 import (
+	"fmt"
+	"io"
 	"os"
 	"regexp"
 	"slices"
@@ -30,8 +32,19 @@ func Attach(root *cobra.Command, args []string) []string {
 	}
 	if isTerminal(os.Stderr) {
 		root.SetErr(newWriter(os.Stderr, enc, kept))
+		noteAmbiguous(root.ErrOrStderr(), enc, args, kept)
 	}
 	return args
+}
+
+// noteAmbiguous names the arguments that were read as UTF-8, although they make sense in enc too.
+func noteAmbiguous(out io.Writer, enc encoding.Encoding, args, kept []string) {
+	for _, arg := range args {
+		keepsBytes := slices.ContainsFunc(kept, func(value string) bool { return value != "" && strings.HasSuffix(arg, value) })
+		if other := decode(enc, arg); other != arg && !keepsBytes {
+			fmt.Fprintf(out, "Note: an argument is valid UTF-8, so %q in it was not read as Chinese.\n", nonASCII.FindString(other))
+		}
+	}
 }
 
 func isTerminal(file *os.File) bool { return isatty.IsTerminal(file.Fd()) }

@@ -100,3 +100,11 @@ func TestOutputSurvivesSplitAndMissingCharacters(t *testing.T) {
 		t.Errorf("got %q in %d columns, want %q", screen.String(), Width(w, text), want)
 	}
 }
+
+func TestAmbiguousArgumentIsNamed(t *testing.T) {
+	var out strings.Builder
+	noteAmbiguous(&out, simplifiedchinese.GBK, []string{"send", "--text=3¥", "--password=é", "验证码"}, []string{"é"})
+	if got := out.String(); strings.Count(got, "\n") != 1 || !strings.Contains(got, "楼") {
+		t.Errorf("got %q, want one note, about 楼", got)
+	}
+}
