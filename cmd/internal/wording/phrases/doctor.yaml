@@ -39,7 +39,7 @@
 'Run `systemctl edit smppbridged`, and add this line below [Service]: %s': '请运行 `systemctl edit smppbridged`，在 [Service] 下添加这一行：%s'
 'Move it. The service sees nothing in /home, /root, /tmp and /var/tmp.': '请将它移到别处。服务看不到 /home、/root、/tmp 和 /var/tmp 中的内容。'
 'Move it, or open the way to it: chmod a+x %s': '请将它移到别处，或允许进入其上级目录：chmod a+x %s'
-'Use a folder that holds only the node''s files, and run: %s': '请使用只存放节点文件的目录，并运行：%s'
+'Other programs may use this folder. In %s, put %s in its place, and run this command again.': '其他程序可能也在使用该目录。请在 %s 中把它改为 %s，然后再次运行本命令。'
 'Create the file, or correct policy.file.': '请创建该文件，或修正 policy.file。'
 'Correct the file. The node does not start with an invalid policy file.': '请修正该文件。策略文件无效时节点无法启动。'
 '%s is valid': '%s 有效'

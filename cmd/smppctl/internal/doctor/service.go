@@ -25,12 +25,15 @@ type Service struct {
 	UserName string
 }
 
-// InstalledService returns the packaged service, or nil if its user does not exist.
+// InstalledService returns the packaged service, or nil if its user is root or does not exist.
 func InstalledService() *Service {
 	s := &Service{Unit: unit.Installed()}
 	s.UserName = cmp.Or(s.Unit.Value("User"), runas.ServiceUser)
+	if s.Unit.Program != "" && s.Unit.Value("User") == "" {
+		return nil // A unit without a user runs as root.
+	}
 	var err error
-	if s.User, err = runas.Lookup(s.UserName); err != nil {
+	if s.User, err = runas.Lookup(s.UserName); err != nil || s.User.ID == 0 {
 		return nil
 	}
 	for _, group := range s.Unit.Words("Group", "SupplementaryGroups") {
@@ -59,12 +62,15 @@ func (d *doctor) checkService() {
 		result = Warn // Another user may run the node.
 	}
 	for _, file := range d.serviceFiles() {
-		d.tryFile(result, file)
+		d.tryFile(result, file, unix.R_OK)
+	}
+	if program := d.Service.Unit.Program; filepath.IsAbs(program) {
+		d.tryFile(result, program, unix.X_OK)
 	}
 	if d.running.DataDir != "" {
 		result = Warn // The node runs without the file, which may be a copy that root has left there.
 	}
-	if d.tryFolder(result, d.cfg.DataDir) {
+	if d.tryFolder(result, d.cfg.DataDir) && d.isOwnFolder(d.cfg.DataDir) {
 		d.tryContent(result, d.cfg.DataDir)
 	}
 	// A node sends also without its message log.
@@ -115,7 +121,7 @@ const (
 	parentAdvice = "Move it, or open the way to it: chmod a+x %s"
 )
 
-func (d *doctor) tryFile(result, file string) {
+func (d *doctor) tryFile(result, file string, access uint32) {
 	info, err := os.Stat(file)
 	if err != nil {
 		return // The check of its content reports that.
@@ -126,9 +132,9 @@ func (d *doctor) tryFile(result, file string) {
 		advice = d.sprintf(hiddenAdvice)
 	case parent != "":
 		advice = d.sprintf(parentAdvice, wording.ShellWord(parent))
-	case !d.denied(file, unix.R_OK):
+	case !d.denied(file, access):
 		return
-	case info.IsDir():
+	case info.IsDir(), access == unix.X_OK:
 		advice = d.sprintf("Run: %s", fmt.Sprintf("chgrp %s %s && chmod g+rx %[2]s", d.Service.User.GroupName(), wording.ShellWord(file)))
 	default:
 		advice = d.sprintf("Run: %s", d.Service.shareCommand(file))
@@ -144,6 +150,7 @@ func (d *doctor) tryFolder(result, dir string) bool {
 	}
 	systemdMakesIt := d.Service.Unit.Managed(dir) != d.Service.Unit.Managed(existing)
 	var advice string
+	closed := d.denied(existing, unix.W_OK|unix.X_OK)
 	switch parent := d.closedParent(existing); {
 	case systemdMakesIt:
 		return true
@@ -151,15 +158,26 @@ func (d *doctor) tryFolder(result, dir string) bool {
 		advice = d.sprintf(hiddenAdvice)
 	case parent != "":
 		advice = d.sprintf(parentAdvice, wording.ShellWord(parent))
-	case d.denied(existing, unix.W_OK|unix.X_OK):
-		advice = d.sprintf("Use a folder that holds only the node's files, and run: %s", "install -d -m 0700 "+wording.ShellWord(dir)+" && "+d.Service.giveCommand(dir+"/"))
+	case closed && !d.isOwnFolder(dir):
+		advice = d.sprintf("Other programs may use this folder. In %s, put %s in its place, and run this command again.", d.File, filepath.Join(dir, "smppbridge"))
+	case closed:
+		advice = d.sprintf("Run: %s", "install -d -m 0700 "+wording.ShellWord(dir)+" && "+d.Service.giveCommand(dir+"/"))
 	case d.Service.Unit.Protects(dir):
-		advice = d.sprintf(editAdvice, "ReadWriteDirectories="+existing) // Every systemd knows this name.
+		target, _ := filepath.EvalSymlinks(existing) // It exists.
+		advice = d.sprintf(editAdvice, "ReadWriteDirectories="+target) // Every systemd knows this name.
 	default:
 		return true
 	}
 	d.add(result, "disk", d.sprintf("the service's user cannot write %s", dir), advice)
 	return false
+}
+
+// isOwnFolder reports whether dir can be given to the service with all its content.
+func (d *doctor) isOwnFolder(dir string) bool {
+	entries, _ := os.ReadDir(dir) // A missing folder has none.
+	hasState := unix.Access(filepath.Join(dir, "state.db"), unix.F_OK) == nil
+	inData := filepath.Dir(dir) == filepath.Clean(d.cfg.DataDir)
+	return len(entries) == 0 || hasState || inData || filepath.Base(dir) == "smppbridge"
 }
 
 // giveCommand returns the command that makes a file, or a folder with its content, the service's own.
@@ -169,7 +187,7 @@ func (s *Service) giveCommand(path string) string {
 
 // tryContent reports the first file at or below root that the service cannot change.
 func (d *doctor) tryContent(result, root string) {
-	if info, err := os.Stat(root); err == nil && info.IsDir() {
+	if isDir(root) {
 		root = filepath.Clean(root) + "/" // The walk and chown then follow a link.
 	}
 	_ = filepath.WalkDir(root, func(path string, entry fs.DirEntry, err error) error {
@@ -179,13 +197,21 @@ func (d *doctor) tryContent(result, root string) {
 			return fs.SkipDir
 		case entry.Type() == fs.ModeSocket: // A starting node replaces it.
 		case entry.Type() == fs.ModeSymlink && filepath.Dir(path) == filepath.Clean(d.cfg.DataDir) && path != root:
-			d.tryContent(result, path) // The journal or Raft's log can have a disk of its own.
+			// The journal or Raft's log can have a disk of its own.
+			if !isDir(path) || d.tryFolder(result, path) {
+				d.tryContent(result, path)
+			}
 		case d.denied(path, unix.R_OK|unix.W_OK):
 			d.add(result, "disk", d.sprintf("the service's user cannot write %s", path), d.sprintf("Run: %s", d.Service.giveCommand(root)))
 			return fs.SkipAll
 		}
 		return nil
 	})
+}
+
+func isDir(path string) bool {
+	info, err := os.Stat(path)
+	return err == nil && info.IsDir()
 }
 
 // closedParent returns the topmost folder on the way to path that the service cannot pass, or "".

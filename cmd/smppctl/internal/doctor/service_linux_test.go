@@ -15,7 +15,7 @@ import (
 
 const serviceFolder = `
 mkdir -p data/raft policy log
-touch key secret data/raft/lock policy/a.yaml log/messages.log
+touch program data/state.db key secret data/raft/lock policy/a.yaml log/messages.log
 cat >node.yaml <<END
 data_dir: $PWD/data
 policy: {file: policy}
@@ -41,14 +41,18 @@ func TestFilesAreTriedAsTheService(t *testing.T) {
 		{systemd: 0, damage: "chmod 0 secret key", want: "warn cannot read ./secret"},
 		{systemd: 247, unit: "LoadCredential=other", want: "fail cannot read $CREDENTIALS_DIRECTORY/key Run `systemctl edit"},
 		{systemd: 219, damage: "chmod 111 policy", want: "fail cannot read ./policy Run: chgrp"},
-		{systemd: 219, damage: "chmod 555 data", want: "fail cannot write ./data Use a folder"},
+		{systemd: 219, damage: "chmod 555 data", want: "fail cannot write ./data Run: install -d"},
 		{systemd: 219, damage: "rm -r data"},
-		{systemd: 219, damage: "rm -r data; chmod 555 .", want: "fail cannot write ./data Use a folder"},
+		{systemd: 219, damage: "rm -r data; chmod 555 .", want: "fail cannot write ./data Run: install -d"},
 		{systemd: 219, damage: "chmod 444 data/raft/lock", want: "fail cannot write ./data/raft/lock Run: chown -R sms: ./data/ "},
 		{systemd: 219, damage: "chmod 444 data/raft/lock", running: true, want: "warn cannot write ./data/raft/lock"},
 		{systemd: 219, damage: "mv data/raft .; ln -s ../raft data; chmod 444 raft/lock", want: "fail cannot write ./data/raft/lock Run: chown -R sms: ./data/raft/ "},
 		{systemd: 219, damage: "mkdir -m 0 data/lost+found"},
 		{systemd: 219, damage: "chmod 444 log/messages.log", want: "warn cannot write ./log/messages.log"},
+		{systemd: 219, damage: "chmod 555 log", want: "warn cannot write ./log Other programs"},
+		{systemd: 219, unit: `ExecStart="./program" run`, want: "fail cannot read ./program Run: chgrp"},
+		{systemd: 219, unit: "ProtectHome=yes", damage: "ln -sf /home key", want: "fail cannot read ./key Move it. The"},
+		{systemd: 232, unit: "ProtectSystem=strict\nReadWritePaths=./log ./data", damage: "mv data/raft .; ln -s ../raft data", want: "fail cannot write ./data/raft Run `systemctl edit"},
 		{systemd: 232, unit: "ProtectSystem=strict\nReadWritePaths=./log", want: "fail cannot write ./data Run `systemctl edit"},
 	} {
 		dir, err := os.MkdirTemp("/tmp", "doctor") // Another user cannot enter t.TempDir.

@@ -6,6 +6,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 )
@@ -25,6 +26,7 @@ const (
 
 // A Unit holds the settings of the service's unit and drop-ins.
 type Unit struct {
+	Program  string              // the path in ExecStart
 	Systemd  int                 // its version; 0 without systemd
 	settings map[string][]string // the words of each directive; empty if systemd does not show the unit
 }
@@ -45,10 +47,15 @@ func Installed() Unit {
 	return Parse(string(version), string(text))
 }
 
+var execStart = regexp.MustCompile(`(?m)^ExecStart=("[^"]*"|\S*)`)
+
 // Parse reads the output of "systemctl --version" and "systemctl cat".
 func Parse(version, text string) Unit {
 	u := Unit{settings: map[string][]string{}}
 	_, _ = fmt.Sscanf(version, "systemd %d", &u.Systemd) // It stays 0 after an error.
+	for _, start := range execStart.FindAllStringSubmatch(text, -1) {
+		u.Program = strings.Trim(start[1], `"`)
+	}
 	for line := range strings.Lines(strings.NewReplacer("\\\n", " ", `"`, "").Replace(text)) {
 		key, value, _ := strings.Cut(line, "=") // A comment gives a key that is never asked for.
 		key = strings.TrimSpace(key)
@@ -79,12 +86,17 @@ func (u Unit) Words(keys ...string) (words []string) {
 
 // ReadsOwnSecrets reports whether systemd is too old to pass secrets. The node then takes
 // $CREDENTIALS_DIRECTORY for the folder of its configuration.
-func (u Unit) ReadsOwnSecrets() bool { return u.Systemd != 0 && u.Systemd < credentialsSince }
+func (u Unit) ReadsOwnSecrets() bool {
+	setByHand := slices.ContainsFunc(u.Words("Environment"), func(word string) bool {
+		return strings.HasPrefix(word, "CREDENTIALS_DIRECTORY=")
+	})
+	return u.Systemd != 0 && u.Systemd < credentialsSince && !setByHand
+}
 
 // Omits reports whether the unit passes secrets, but none of that name.
 func (u Unit) Omits(credential string) bool {
 	passed := u.Words("LoadCredential", "LoadCredentialEncrypted", "SetCredential", "SetCredentialEncrypted", "ImportCredential")
-	return len(passed) > 0 && !slices.ContainsFunc(passed, func(word string) bool {
+	return u.Systemd >= credentialsSince && len(passed) > 0 && !slices.ContainsFunc(passed, func(word string) bool {
 		name, _, _ := strings.Cut(word, ":")
 		matches, _ := filepath.Match(name, credential)
 		return matches || strings.HasPrefix(credential, name+"_") // The files of a folder get this prefix.
@@ -106,8 +118,10 @@ func (u Unit) Managed(path string) string {
 	return around(path, dirs...)
 }
 
-// Hides reports whether the sandbox hides path from the service.
-func (u Unit) Hides(path string) bool {
+// Hides reports whether the sandbox hides path from the service, or the place that it leads to.
+func (u Unit) Hides(path string) bool { return u.hides(path) || u.hides(resolved(path)) }
+
+func (u Unit) hides(path string) bool {
 	inHome := u.Value("ProtectHome") == "yes" && around(path, "/home", "/root") != ""
 	inTemp := u.Value("PrivateTmp") == "yes" && around(path, "/tmp", "/var/tmp") != ""
 	return (inHome || inTemp) && !u.lists(path, "BindPaths", "BindReadOnlyPaths")
@@ -115,6 +129,7 @@ func (u Unit) Hides(path string) bool {
 
 // Protects reports whether the sandbox makes path read-only for the service.
 func (u Unit) Protects(path string) bool {
+	path = resolved(path)
 	level := u.Value("ProtectSystem")
 	everything := level == "strict" && u.Systemd >= strictSince
 	system := (level == "strict" || level == "full") && around(path, "/usr", "/etc") != ""
@@ -125,8 +140,18 @@ func (u Unit) Protects(path string) bool {
 // lists reports whether one of the directives names path, or a folder around it.
 func (u Unit) lists(path string, keys ...string) bool {
 	return slices.ContainsFunc(u.Words(keys...), func(word string) bool {
-		return around(path, strings.Split(strings.TrimLeft(word, "-+"), ":")...) != ""
+		dirs := strings.Split(strings.TrimLeft(word, "-+"), ":")
+		return around(path, append(dirs, resolved(dirs[0]))...) != ""
 	})
+}
+
+// resolved follows the links in the part of path that exists.
+func resolved(path string) string {
+	target, err := filepath.EvalSymlinks(path)
+	if parent := filepath.Dir(path); err != nil && parent != path {
+		return filepath.Join(resolved(parent), filepath.Base(path))
+	}
+	return target
 }
 
 // around returns the first of the folders that is or contains path, or "".

@@ -20,6 +20,8 @@ func TestShippedUnitWithDropIns(t *testing.T) {
 		want            bool
 	}{
 		{"246 (v246-1.ky10)", "", ownSecrets, "", true},
+		{"219", "Environment=CREDENTIALS_DIRECTORY=/etc/keys", ownSecrets, "", false},
+		{"219", "", Unit.Omits, "robot", false},
 		{"247", "", ownSecrets, "", false},
 		{"", "", ownSecrets, "", false},
 		{"219", "User = sms\n# User=other", runsAs, "sms", true},
