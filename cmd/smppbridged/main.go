@@ -68,6 +68,9 @@ func main() {
 	log.SetOutput(stderr) // Libraries such as net/http use the standard logger.
 	root.SetErr(stderr)
 	if err := root.ExecuteContext(ctx); err != nil {
+		if exitCode(err) == exitUsage && os.Getenv("NOTIFY_SOCKET") != "" {
+			err = fmt.Errorf("%w\nFor the cure, run: sudo smppctl doctor", err)
+		}
 		stderr.close(fmt.Sprintln("smppbridged:", err))
 		os.Exit(exitCode(err))
 	}

@@ -37,25 +37,6 @@ if [ ! -e $etc/callback_secret ]; then
 	(umask 077 && { od -An -N24 -tx1 /dev/urandom | tr -d ' \n' && echo; } >$etc/callback_secret)
 	share_secret $etc/callback_secret
 fi
-# Without LoadCredential, the node reads its secrets by itself. With it, their mode stays, because
-# "smppctl config check" of 0.9.0 refuses 0640.
-if systemd_before 247; then
-	named=$(sed 's/^ *#.*//' $etc/smppbridged.yaml | grep -ao 'CREDENTIALS_DIRECTORY/[A-Za-z0-9_.-]*' | cut -d/ -f2)
-	for name in access_key callback_secret $named; do
-		case $(stat -Lc %U:%a "$etc/$name" 2>/dev/null) in root:[46]00) share_secret "$etc/$name" ;; esac
-	done
-fi
-
-# make_folder FOLDER MODE does the work of StateDirectory and LogsDirectory.
-make_folder() {
-	folder=$1/
-	[ -d "$folder" ] || install -d -m "$2" -o smppbridge -g smppbridge "$folder"
-	if ! $running && [ "$(stat -c %U "$folder")" = root ]; then chown -R smppbridge: "$folder"; fi
-}
-if systemd_before 235; then
-	make_folder /var/lib/smppbridge 0700
-	make_folder /var/log/smppbridge 0750
-fi
 
 # A tarball can be unpacked anywhere, so the unit may name another program.
 program=$(printf '%s\n' "$prefix/bin/smppbridged" | sed 's/.* .*/"&"/')
@@ -88,11 +69,39 @@ done
 for unit in /etc/systemd/system/smppbridged.service $copy; do
 	if [ -f $unit ] && ! grep -vxF "$mark" $unit | cmp -s - "$shipped"; then
 		echo "Warning: $unit hides the new unit. Move your changes into a drop-in, remove the file, and run:"
-		echo "    systemctl reenable smppbridged && systemctl restart smppbridged"
+		echo "    '$share/setup' && systemctl reenable smppbridged && systemctl restart smppbridged"
 	fi
 done
 
 if has_systemd; then systemctl daemon-reload; fi
+# The link that enables the service must follow the unit to its new place.
+wanted=/etc/systemd/system/multi-user.target.wants/smppbridged.service
+if [ -L $wanted ] && [ ! -e $wanted ] && has_systemd; then systemctl reenable smppbridged || true; fi
+
+# A drop-in or the operator's own unit can name another user. No name means root.
+user=$(systemctl cat smppbridged 2>/dev/null | tr -d ' \r' | sed -n 's/^User=$/User=root/; s/^User=//p' | tail -n 1)
+if [ -z "$user" ] && [ -s /etc/systemd/system/smppbridged.service ]; then user=root; fi
+user=${user:-smppbridge}
+
+# Without LoadCredential, the node reads its secrets by itself. With it, their mode stays, because
+# "smppctl config check" of 0.9.0 refuses 0640.
+if systemd_before 247 && [ "$user" = smppbridge ]; then
+	named=$(sed 's/^ *#.*//' $etc/smppbridged.yaml | grep -ao 'CREDENTIALS_DIRECTORY/[A-Za-z0-9_.-]*' | cut -d/ -f2)
+	for name in access_key callback_secret $named; do
+		case $(stat -Lc %U:%a "$etc/$name" 2>/dev/null) in root:[46]00) share_secret "$etc/$name" ;; esac
+	done
+fi
+
+# make_folder FOLDER MODE does the work of StateDirectory and LogsDirectory.
+make_folder() {
+	[ -e "$1" ] || [ -L "$1" ] || install -d -m "$2" -o "$user" -g "$(id -g "$user")" "$1"
+	if ! $running && [ "$(stat -Lc %U "$1")" = root ]; then chown -R "$user:$(id -g "$user")" "$1/"; fi
+}
+if systemd_before 235; then
+	make_folder /var/lib/smppbridge 0700
+	make_folder /var/log/smppbridge 0750
+fi
+
 if ! $running; then
 	echo "smppbridge is installed. To try it with a simulated SMS API, run:"
 	echo "    smppbridged dev"

@@ -86,6 +86,7 @@ mv $etc/access_key $etc/access_key.away
 systemctl start smppbridged 2>/dev/null || true
 [ "$(property ExecMainStatus):$(property ActiveState)" = 78:failed ]
 wait_for logged $etc/access_key
+wait_for logged "smppctl doctor"
 port_closed
 
 step "start the service"

@@ -18,6 +18,11 @@ cp -al unpacked/usr "$prefix"
 rm "$prefix/lib/systemd/system/smppbridged.service"
 ln -s "$prefix/bin/smppctl" "$prefix/bin/smppbridged" /usr/local/sbin/
 hash -r
+mkdir -p /etc/systemd/system/smppbridged.service.d
+printf '[Service]\nUser=root\n' >/etc/systemd/system/smppbridged.service.d/root.conf
+set_up_under 219
+[ "$(stat -c %a:%U $etc/access_key /var/lib/smppbridge | xargs)" = "600:root 700:root" ]
+rm /etc/systemd/system/smppbridged.service.d/root.conf
 set_up_under 219
 systemctl enable --now smppbridged
 [ "$(readlink "/proc/$(property MainPID)/exe")" = "$prefix/bin/smppbridged" ]
