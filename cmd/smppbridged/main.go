@@ -29,7 +29,7 @@ import (
 	"syscall"
 
 	"github.com/spf13/cobra"
-	_ "golang.org/x/crypto/x509roots/fallback"
+	_ "golang.org/x/crypto/x509roots/fallback" // for a system without root certificates, such as the image
 
 	"smppbridge/bridge"
 	"smppbridge/cluster"

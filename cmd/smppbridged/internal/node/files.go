@@ -20,10 +20,13 @@ var ErrBadData = errors.New("the data cannot be used")
 
 // CheckInterruptedRecovery returns an error if dir holds an unfinished recovery from a backup.
 func CheckInterruptedRecovery(dir string) error {
-	_, folderErr := os.Lstat(filepath.Join(dir, RecoveringName))
-	_, stateErr := os.Lstat(filepath.Join(dir, StateName))
-	if folderErr == nil && stateErr != nil {
+	if exists(filepath.Join(dir, RecoveringName)) && !exists(filepath.Join(dir, StateName)) {
 		return fmt.Errorf("%w: a recovery from a backup was interrupted in %s, repeat it: smppbridged recover --backup", ErrBadData, dir)
 	}
 	return nil
+}
+
+func exists(path string) bool {
+	_, err := os.Lstat(path)
+	return err == nil
 }

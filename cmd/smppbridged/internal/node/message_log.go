@@ -21,9 +21,7 @@ func startMessageLog(n *Node) {
 	if !cfg.Enabled {
 		return
 	}
-	dir, _, _ := strings.Cut(os.Getenv("LOGS_DIRECTORY"), ":")                                      // systemd sets this variable, and may list several directories.
-	dir = cmp.Or(dir, os.Getenv("SMPPBRIDGE_LOGS_DIRECTORY"), filepath.Join(n.opts.DataDir, "log")) // The unit sets the second.
-	cfg.File = cmp.Or(cfg.File, filepath.Join(dir, "messages.log"))
+	cfg.File = cmp.Or(cfg.File, defaultMessageLog(n.opts.DataDir))
 	lines := messagelog.New(messagelog.Options{MessageLog: cfg, Log: n.log, Registerer: n.Registry,
 		TraceID: func(m *store.FinalMessage) string { return n.spans.TraceID(m.Number) }})
 	store.ReportFinals(n.Store, n.opts.NodeID, n.Cluster.Now().UnixMilli(), lines)
@@ -36,4 +34,20 @@ func startMessageLog(n *Node) {
 		}
 		return nil
 	}
+}
+
+// defaultMessageLog returns the log's path if the configuration has none.
+func defaultMessageLog(dataDir string) string {
+	const name = "messages.log"
+	if dir, _, _ := strings.Cut(os.Getenv("LOGS_DIRECTORY"), ":"); dir != "" { // systemd may list several.
+		return filepath.Join(dir, name)
+	}
+	// The unit sets this variable for systemd before 240. There, 0.9.0 wrote into the data directory.
+	// Such a log stays in its place, because a collector may read it.
+	dir := os.Getenv("SMPPBRIDGE_LOGS_DIRECTORY")
+	inData, inLogs := filepath.Join(dataDir, "log", name), filepath.Join(dir, name)
+	if dir == "" || exists(inData) && !exists(inLogs) {
+		return inData
+	}
+	return inLogs
 }
