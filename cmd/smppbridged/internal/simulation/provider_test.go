@@ -143,6 +143,7 @@ func (p *providers) tencentConfig() tencentsim.Config {
 	cfg := tencentsim.DevConfig()
 	cfg.CallbackURL = "http://balancer/callback/" + callbackSecret + "/tencent"
 	cfg.Seed, cfg.NoLimits, cfg.QueryContext = p.seed, true, p.dice.percent(50)
+	cfg.ForgetAfter = -1 // It would reset the idle connections of our gateway, not those of the nodes.
 	cfg.Templates = []tencentsim.Template{{ID: tencentTemplate, Type: "otp", Text: strings.Replace(templates[otp].text, "${code}", "{1}", 1)}}
 	cfg.Signatures = []tencentsim.Signature{{Name: signs[0]}, {Name: signs[1]}}
 	cfg.Undeliverable = map[string]string{}
