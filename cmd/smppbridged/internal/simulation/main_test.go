@@ -25,7 +25,7 @@ var (
 )
 
 // fixedSeeds run in every test of the project. TestFixedSeedsCoverTheFeatures guards their choice.
-var fixedSeeds = []uint64{1, 27, 47, 86, 106}
+var fixedSeeds = []uint64{9, 10, 42, 53, 55}
 
 // TestSimulation runs each seed in a process of its own, and stops at the first failure. A panic or
 // a leaked goroutine then still names its seed, and yamux's pool of timers serves only one bubble.
