@@ -96,7 +96,7 @@ func TestSlowReadersStayWithinTheBound(t *testing.T) {
 	}
 	slices.Sort(took)
 	// Use the median, because a busy machine may delay single responses.
-	if median := took[len(took)/2]; median > 100*time.Millisecond && !raceEnabled {
+	if median := took[len(took)/2]; median > 100*time.Millisecond && !raceEnabled && !testing.Short() {
 		t.Errorf("median response time = %v, want at most 100ms", median)
 	}
 	// The server updates the metric buffered_bytes only periodically. Wait until the value

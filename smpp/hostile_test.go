@@ -46,6 +46,9 @@ func TestSlowReaderIsCut(t *testing.T) {
 // Over real TCP, the server's writes block only once the kernel's buffers are full. An ESME
 // that never reads must then be disconnected.
 func TestSlowReaderIsCutOverTCP(t *testing.T) {
+	if testing.Short() {
+		t.Skip("depends on real time; runs with LONG=1")
+	}
 	reg := prometheus.NewRegistry()
 	b := newBackend()
 	_, addr := startTCP(t, smpp.Config{WriteTimeout: time.Second, Registerer: reg}, b)

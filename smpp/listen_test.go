@@ -167,6 +167,9 @@ func expectSilentEnd(t *testing.T, conn net.Conn) {
 // A connection that stalls during the PROXY header or the TLS handshake does not delay other
 // clients. The server closes the stalled connection when the bind timeout expires.
 func TestSlowHeadersBlockNobody(t *testing.T) {
+	if testing.Short() {
+		t.Skip("depends on real time; runs with LONG=1")
+	}
 	files := newAuthority(t).files(t, "centre")
 	certificates, err := certs.LoadServer(files, slog.New(slog.DiscardHandler))
 	if err != nil {

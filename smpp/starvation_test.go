@@ -166,6 +166,9 @@ func TestReceiptsAreNotStarved(t *testing.T) {
 // full speed and the clock is real. The test checks the median latency, because a busy machine
 // may delay individual receipts.
 func TestReceiptsAreNotStarvedOverTCP(t *testing.T) {
+	if testing.Short() {
+		t.Skip("depends on real time; runs with LONG=1")
+	}
 	b := &acceptingBackend{sessions: make(chan *smpp.Session, 1)}
 	_, addr := startTCP(t, smpp.Config{}, b)
 	conn, err := net.Dial("tcp", addr)

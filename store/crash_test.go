@@ -82,13 +82,13 @@ const childEnv = "SMPPBRIDGE_STORE_CRASH_CHILD"
 // moments. The child's store file must contain all acknowledged entries and match a reference
 // store.
 func TestKilled(t *testing.T) {
+	if testing.Short() {
+		t.Skip("kills real processes; runs with LONG=1")
+	}
 	if path := os.Getenv(childEnv); path != "" {
 		applyUntilKilled(t, path)
 	}
 	rounds := 10
-	if testing.Short() {
-		rounds = 3
-	}
 	h := newHarness(t)
 	h.Store.Close()
 	reference := newHarness(t)

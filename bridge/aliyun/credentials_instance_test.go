@@ -105,6 +105,9 @@ func TestInstanceRole(t *testing.T) {
 			if m == nil {
 				m = new(metadata)
 			}
+			if testing.Short() && m.tokens == "hangs" {
+				t.Skip("depends on real time; runs with LONG=1")
+			}
 			m.role, m.expires = "ecs", expires
 			c, err := FromInstance(InstanceRole{Name: tt.role, Endpoint: serve(t, m.serve).URL}, nil)
 			if err != nil {

@@ -104,6 +104,9 @@ func wait(t *testing.T, d time.Duration) {
 // Temporary.Keys fails while STS is down. After STS recovers, the AccessKey is fetched and then
 // renewed repeatedly.
 func TestKeysOverTheWire(t *testing.T) {
+	if testing.Short() {
+		t.Skip("depends on real time; runs with LONG=1")
+	}
 	var mu sync.Mutex
 	given, down := 0, true
 	srv := serve(t, func(w http.ResponseWriter, r *http.Request) {

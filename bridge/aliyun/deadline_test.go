@@ -81,6 +81,9 @@ func TestFrozenWhileDialling(t *testing.T) {
 
 // The write deadline of one API call must not affect the next call on the same connection.
 func TestKeptConnectionHasNoDeadline(t *testing.T) {
+	if testing.Short() {
+		t.Skip("depends on real time; runs with LONG=1")
+	}
 	conns := make(map[string]bool)
 	server := serve(t, func(w http.ResponseWriter, r *http.Request) {
 		// The API calls are sequential, so the map needs no lock.

@@ -13,6 +13,9 @@ import (
 // If connecting times out, the request was not sent and can be retried. The test takes one
 // second, which is the client's minimum ConnectTimeout.
 func TestDialHangs(t *testing.T) {
+	if testing.Short() {
+		t.Skip("depends on real time; runs with LONG=1")
+	}
 	route := plainRoute(t, "http://"+fullListener(t))
 	route.ConnectTimeout = time.Millisecond
 	a := send(t, newClient(t, nil, route), testCall())

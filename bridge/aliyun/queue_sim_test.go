@@ -369,6 +369,9 @@ func TestQueueRevokedKeys(t *testing.T) {
 
 // Credentials are renewed before they expire, so no request is rejected.
 func TestQueueKeysAreRenewed(t *testing.T) {
+	if testing.Short() {
+		t.Skip("depends on real time; runs with LONG=1")
+	}
 	// Renewal starts 3 seconds before expiry. The test assumes that the machine never stalls
 	// that long.
 	r := readQueues(t, func(c *aliyunsim.Config) { c.Queues.TokenFor = 9 * time.Second })

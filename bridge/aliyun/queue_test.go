@@ -241,6 +241,9 @@ func readerOf(t *testing.T, c *queueClient) *queueReader {
 // The queue service may fail, or may answer a long poll immediately with no messages. In both
 // cases, the queueReader must pause before it polls again.
 func TestQueueIsNotAskedInALoop(t *testing.T) {
+	if testing.Short() {
+		t.Skip("depends on real time; runs with LONG=1")
+	}
 	for name, status := range map[string]int{"empty at once": 404, "failing": 500} {
 		var asked atomic.Int32
 		ctx, cancel := context.WithCancel(t.Context())

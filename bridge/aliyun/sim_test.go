@@ -21,6 +21,7 @@ func startSim(t *testing.T, change func(*aliyunsim.Config), rpcV1 bool) (*aliyun
 	t.Helper()
 	cfg := aliyunsim.DevConfig()
 	cfg.Reports.Delay, cfg.Reports.Window = time.Millisecond, time.Millisecond
+	cfg.Reports.Timeout, cfg.Incoming.Timeout = time.Minute, time.Minute
 	cfg.Reports.Timeout, cfg.Incoming.Timeout = time.Minute, time.Minute // the default of 700 ms is too short on a busy machine
 	if change != nil {
 		change(&cfg)

@@ -161,6 +161,9 @@ func alertAfterRequest(t *testing.T) string {
 // If the response header or body times out, the outcome is uncertain: the SMS may have been
 // sent.
 func TestTransportTimeout(t *testing.T) {
+	if testing.Short() {
+		t.Skip("depends on real time; runs with LONG=1")
+	}
 	release := make(chan struct{})
 	defer close(release)
 	tests := []struct {

@@ -51,6 +51,7 @@ func initArgs(t *testing.T, sim *aliyunsim.Server, secret string) (args []string
 // Two commands lead from an empty folder to a receipt at a third-party client. Then the node names
 // the cures of a new user's mistakes.
 func TestFirstDay(t *testing.T) {
+	daemontest.SkipIfShort(t)
 	t.Parallel()
 	args, dir := initArgs(t, bookshop(t), "Secret0123")
 	out, err := runCommand(t, "shop\n\n\n", args...)

@@ -80,7 +80,7 @@ type devNode struct {
 }
 
 func startDevNode(t *testing.T, flags ...string) *devNode {
-	daemontest.SkipIfShort(t, "TestObserveRunningNode", "TestOperatorsChangeThePolicy")
+	daemontest.SkipIfShort(t)
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 	t.Cleanup(cancel)
 	n := &devNode{t: t, dataDir: t.TempDir() + "/data", addrs: map[string]string{}}

@@ -44,6 +44,9 @@ func TestEveryReceiptIsMatched(t *testing.T) {
 }
 
 func TestWhatGoesWrongIsCounted(t *testing.T) {
+	if testing.Short() {
+		t.Skip("depends on real time; runs with LONG=1")
+	}
 	t.Parallel()
 	c := &fakeSMSC{password: "secret", decide: func(n int) reaction {
 		switch n % 100 {
@@ -235,6 +238,9 @@ func TestInterruptEndsTheWaitForReceipts(t *testing.T) {
 }
 
 func TestSilentServerEndsTheRun(t *testing.T) {
+	if testing.Short() {
+		t.Skip("depends on real time; runs with LONG=1")
+	}
 	t.Parallel()
 	c := &fakeSMSC{password: "secret", decide: func(n int) reaction { return reaction{silent: n > 100} }}
 	o := optionsFor(c.serve(t))

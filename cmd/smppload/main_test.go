@@ -42,6 +42,9 @@ func TestJSONHasOneLineToAField(t *testing.T) {
 }
 
 func TestTextReportNamesMissingReceipts(t *testing.T) {
+	if testing.Short() {
+		t.Skip("depends on real time; runs with LONG=1")
+	}
 	c := &fakeSMSC{password: "secret", decide: func(n int) reaction {
 		if n == 1 {
 			return reaction{receipts: -1}

@@ -106,6 +106,9 @@ func TestReceiptAfterABreakMayComeTwice(t *testing.T) {
 }
 
 func TestReconnectAfterUnbind(t *testing.T) {
+	if testing.Short() {
+		t.Skip("depends on real time; runs with LONG=1")
+	}
 	t.Parallel()
 	// The server unbinds all sessions and stops listening. The client tries to reconnect until
 	// its timeout expires.

@@ -20,14 +20,14 @@ const killedDirVariable = "SMPPBRIDGE_KILLED_JOURNAL"
 // last applied entry, as a real node does. In the end, the journal must have every message
 // exactly once.
 func TestJournalSurvivesKill(t *testing.T) {
+	if testing.Short() {
+		t.Skip("kills real processes; runs with LONG=1")
+	}
 	if dir := os.Getenv(killedDirVariable); dir != "" {
 		acceptUntilKilled(newImportRig(t, func(c *Config) { c.Dir = dir }))
 	}
 	dir, random := t.TempDir(), rand.New(rand.NewPCG(3, 4))
 	kills := 40
-	if testing.Short() {
-		kills = 8
-	}
 	for range kills {
 		child := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^TestJournalSurvivesKill$")
 		child.Env, child.Stderr = append(os.Environ(), killedDirVariable+"="+dir), os.Stderr

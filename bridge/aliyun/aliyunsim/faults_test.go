@@ -93,12 +93,13 @@ func TestCallFaults(t *testing.T) {
 		{Fault{Kind: FaultGarbage}, status(200, garbage), false},
 		{Fault{Kind: FaultGarbage, Executed: true}, status(200, garbage), true},
 	}
-	s := newServer(t, nil)
-	host := run(t, s)
 	seen := map[FaultKind]bool{}
 	for _, test := range tests {
 		seen[test.fault.Kind] = true
 		t.Run(fmt.Sprintf("%s %s executed=%v", test.fault.Kind, test.fault.Code, test.fault.Executed), func(t *testing.T) {
+			// Each case has its own server, because a call that timed out can still arrive.
+			s := newServer(t, nil)
+			host := run(t, s)
 			// Use a new connection for each call, because net/http may retry on a reused
 			// connection.
 			c := &http.Client{Transport: &http.Transport{DisableKeepAlives: true}}

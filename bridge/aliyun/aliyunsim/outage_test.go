@@ -75,6 +75,9 @@ func TestOutages(t *testing.T) {
 		{OutageEmpty503, func(v clientResult) bool { return v.status == 503 && v.body == "" }},
 	} {
 		t.Run(string(test.kind), func(t *testing.T) {
+			if testing.Short() && test.kind == OutageBlackHole {
+				t.Skip("depends on real time; runs with LONG=1")
+			}
 			before := len(s.Ledger())
 			if v := sendOverTCP(newConnClient(), first, "13900000001"); v.status != 200 {
 				t.Fatalf("result before the outage = %+v, want status 200", v)

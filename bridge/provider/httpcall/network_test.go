@@ -159,6 +159,9 @@ func TestFailureDiscardsIdleConnections(t *testing.T) {
 
 // After a reset, the kernel holds no data that it could retransmit.
 func TestTimedOutConnectionIsReset(t *testing.T) {
+	if testing.Short() {
+		t.Skip("depends on real time; runs with LONG=1")
+	}
 	t.Parallel()
 	ended := make(chan error)
 	address := listen(t, func(conn net.Conn) {
@@ -368,6 +371,9 @@ func TestFaultsAreNamed(t *testing.T) {
 			t.Parallel()
 			cfg := Config{TLS: tt.tls}
 			if strings.Contains(tt.url+tt.proxy, silent) {
+				if testing.Short() {
+					t.Skip("depends on real time; runs with LONG=1")
+				}
 				cfg.ConnectTimeout = 2 * time.Second
 			}
 			cfg.Proxy, _ = parseProxy(tt.proxy)

@@ -10,6 +10,7 @@ import (
 )
 
 func TestDemoFitsAScreenAndMatchesTheREADME(t *testing.T) {
+	daemontest.SkipIfShort(t)
 	daemontest.Program(t, "smppbridged")
 	daemontest.Program(t, "smppctl")
 	demo := exec.Command("cmd/demo.sh")

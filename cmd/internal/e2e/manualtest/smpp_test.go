@@ -24,6 +24,7 @@ var (
 
 // TestSMPPExamples follows smpp.md with other ports. cmd/interop runs the section about Kannel.
 func TestSMPPExamples(t *testing.T) {
+	daemontest.SkipIfShort(t)
 	daemontest.ClearEnvironment()
 	simulator := daemontest.FreeAddr(t)
 	page := strings.ReplaceAll(readFiles(t, ".md")["cmd/manual/en/smpp.md"], "127.0.0.1:18080", simulator)
