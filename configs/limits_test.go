@@ -10,6 +10,9 @@ import (
 )
 
 func TestDocumentMemory(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs with LONG=1")
+	}
 	check := func(doc string, size, multiple int) {
 		memtest.Check(t, doc, size, multiple, func() {
 			_, err := ParsePolicy("", []byte(doc))

@@ -288,6 +288,9 @@ func metricValue(reg *prometheus.Registry, name string) (float64, error) {
 // TestIdleBindsAreCheap checks the memory use of an idle session after a burst. The measurement
 // includes the ESME's TCP connection, but not the ESME's TLS state.
 func TestIdleBindsAreCheap(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs with LONG=1")
+	}
 	if raceEnabled {
 		t.Skip("the race detector distorts memory use")
 	}

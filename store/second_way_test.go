@@ -123,7 +123,11 @@ func (p *pairTest) takeReceipts() (again *Redeliver) {
 }
 
 func TestSecondWayInAnyOrder(t *testing.T) {
-	for seed := range uint64(200) {
+	seeds := uint64(200)
+	if testing.Short() {
+		seeds = 30
+	}
+	for seed := range seeds {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			p := newPairTest(t, seed)
 			for p.status(p.pair[0]).State != StateFinal || p.status(p.pair[1]).State != StateFinal {

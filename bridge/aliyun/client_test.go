@@ -224,6 +224,9 @@ func TestSendConcurrently(t *testing.T) {
 // The server holds back its responses until 32 requests have arrived, so each request needs its
 // own connection. Later requests must reuse these connections.
 func TestConnectionsAreKept(t *testing.T) {
+	if testing.Short() {
+		t.Skip("depends on real time; runs with LONG=1")
+	}
 	var opened atomic.Int32
 	const workers = 32
 	var arrived atomic.Int32

@@ -22,6 +22,9 @@ var (
 // The API calls for 40 phone numbers keep failing with the same error. Messages to other
 // numbers must still be sent without delay.
 func TestManyRefusedPhones(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs with LONG=1")
+	}
 	for _, tt := range []struct {
 		name, prefix, text string
 		answer             provider.Answer

@@ -12,6 +12,9 @@ import (
 )
 
 func TestPromotionPostponedAtNightIsLoggedAsRetry(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs with LONG=1")
+	}
 	doc := strings.Replace(refusalPolicy, "SMS_2, class: single", "SMS_2, class: promotion", 1)
 	// Promotions are forbidden from 22:00 China time. The fake clock starts at 08:00. The API
 	// rejects one promotion at noon and one at 21:59:55. The rejection at noon is final. At

@@ -43,6 +43,7 @@ func (m isolated) Run() int {
 // TestScripts runs testdata/*.txtar. The scripts start smppctl as a process, so they can check
 // exit codes.
 func TestScripts(t *testing.T) {
+	daemontest.SkipIfShort(t)
 	examples, err := os.ReadFile("../../configs/policy.yaml")
 	if err != nil {
 		t.Fatal(err)

@@ -178,6 +178,9 @@ func TestSend(t *testing.T) {
 			"submit_sm       data_coding=0 octets=5", "wait for submit_sm_resp: timed out after", 0, 1, 1},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
+			if testing.Short() && strings.Contains(tt.err, "timed out") {
+				t.Skip("depends on real time; runs with LONG=1")
+			}
 			c := startSMSC(t, tt.smsc)
 			out, err := c.send(t, tt.args...)
 			if lines := strings.Split(strings.TrimSpace(out), "\n"); lines[len(lines)-1] != tt.out {

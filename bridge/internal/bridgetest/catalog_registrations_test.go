@@ -27,6 +27,9 @@ func (s *fakeCarriers) Registrations(_ context.Context, _, signature string) ([]
 }
 
 func TestCarrierRegistrations(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs with LONG=1")
+	}
 	s := &fakeCarriers{fakeCatalogs: fakeCatalogs{fails: map[string]error{}}}
 	inRig(t, func(t *testing.T, r *rig) {
 		check := func(step string, queries, refused int) {

@@ -232,6 +232,9 @@ func TestKeptTextUsesOnlyTheRate(t *testing.T) {
 }
 
 func TestKeptTextsOfADayAreLimited(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs with LONG=1")
+	}
 	inKept(t, "", func(t *testing.T, r *rig, e *esme) {
 		const perList = 200
 		for first := 0; first < kept.PerDay; first += perList {
@@ -354,6 +357,9 @@ func TestScheduledTwinsGiveOneSMSInAnyOrder(t *testing.T) {
 }
 
 func TestKeptTextOutlivesItsRef(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs with LONG=1")
+	}
 	inRig(t, func(t *testing.T, r *rig) {
 		put := func(templates string) {
 			r.putPolicy(strings.NewReplacer("KEYS", "", "MORE", templates, "path: /a,", "path: /a, fields: {ref: serial},").Replace(keptPolicy))

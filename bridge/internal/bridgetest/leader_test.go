@@ -38,6 +38,9 @@ func TestFailedCloseReleasesWorkers(t *testing.T) {
 // allows. Before each send attempt, the dispatcher proposes a store.Begin command to Raft. It
 // must not keep proposing attempts that exceed the limit.
 func TestBacklogAboveQPSIsAskedForOnce(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs with LONG=1")
+	}
 	inRig(t, func(t *testing.T, r *rig) {
 		e := r.bind("slow", smpp.Transmitter)
 		r.Pause()
@@ -170,6 +173,9 @@ func TestIdleBridgeCommitsLittle(t *testing.T) {
 // TestCodesOvertakeABacklog checks that a backlog of ordinary messages does not delay another
 // account's one-time code.
 func TestCodesOvertakeABacklog(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs with LONG=1")
+	}
 	inRig(t, func(t *testing.T, r *rig) {
 		r.api.send = func(c provider.Call) provider.Answer {
 			<-time.After(100 * time.Millisecond) // the API's latency, in fake time

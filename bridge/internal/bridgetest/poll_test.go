@@ -257,6 +257,9 @@ func TestPollTogether(t *testing.T) {
 // TestPollBudget checks that polling obeys the route's query_qps limit. A route at its limit
 // must not delay the polling of other routes.
 func TestPollBudget(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs with LONG=1")
+	}
 	inPolls(t, func(t *testing.T, r *rig, a *detailsAPI) {
 		e := r.bind("any", smpp.Transmitter)
 		// The poller needs more than two scans of the store to read this many messages.

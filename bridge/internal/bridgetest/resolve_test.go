@@ -68,6 +68,9 @@ func TestSlowQueryCountsFromItsBeginning(t *testing.T) {
 // backlog must not delay the status queries on another route. When the first route responds
 // again, its messages must get their final states.
 func TestUnresponsiveRouteDelaysNoOtherQueries(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs with LONG=1")
+	}
 	const deaf = 1280 // enough messages for 20 query rounds
 	inRig(t, func(t *testing.T, r *rig) {
 		var dead atomic.Bool

@@ -313,6 +313,11 @@ func TestAddresses(t *testing.T) {
 		"the address moves":      {{"192.0.2.3", "", fault.Refused}, {"192.0.2.11", "", "192.0.2.11"}},
 	} {
 		t.Run(name, func(t *testing.T) {
+			// If two addresses accept TCP, a stall longer than stagger lets the second one win.
+			twoAccept := steps[len(steps)-1].ip4 == "192.0.2.4 192.0.2.1"
+			if testing.Short() && twoAccept {
+				t.Skip("depends on real time; runs with LONG=1")
+			}
 			t.Parallel()
 			server, trust := serveTLS(t, nil)
 			c, n := newClient(t, Config{TLS: trust}), new(fakeNetwork)

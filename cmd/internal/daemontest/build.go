@@ -29,7 +29,8 @@ func Program(t testing.TB, name string) string {
 var builds sync.Map // one call of build for each program
 
 // build updates a program in the folder bin, with the flags of "make build". So all test
-// processes share one build, and they test the program that users get.
+// processes share one build, and they test the program that users get. Quick tests can have
+// other flags (QUICK in the Makefile), so their programs go to bin/quick.
 func build(name string) (string, error) {
 	out, err := exec.Command("go", "list", "-m", "-f", "{{.Dir}}", "smppbridge").Output()
 	if err != nil {
@@ -50,10 +51,14 @@ func build(name string) (string, error) {
 	if err := syscall.Flock(int(lock.Fd()), syscall.LOCK_EX); err != nil {
 		return "", err
 	}
-	cmd := exec.Command("go", "build", "-trimpath", "-o", "bin/", "./cmd/"+name)
+	bin := "bin/"
+	if testing.Short() {
+		bin = "bin/quick/"
+	}
+	cmd := exec.Command("go", "build", "-trimpath", "-o", bin, "./cmd/"+name)
 	cmd.Dir, cmd.Env = root, slices.Concat(callerEnvironment, []string{"CGO_ENABLED=0"})
 	if out, err := cmd.CombinedOutput(); err != nil {
 		return "", fmt.Errorf("%w\n%s", err, out)
 	}
-	return filepath.Join(root, "bin", name), nil
+	return filepath.Join(root, bin, name), nil
 }

@@ -28,6 +28,9 @@ var notParsers = map[string]string{
 // TestEveryParserHasALimit checks that the table of limits and the memory tests agree, and that
 // the table names each package that limits the size of its input.
 func TestEveryParserHasALimit(t *testing.T) {
+	if testing.Short() {
+		t.Skip("reads all sources; runs with LONG=1")
+	}
 	const page, forUsers = "configs/LIMITS.md", "cmd/manual/en/limits.md"
 	pages := readFiles(t, ".md")
 	testFunc := regexp.MustCompile(`(?ms)^func (Test\w+Memory)\(.*?^}`)

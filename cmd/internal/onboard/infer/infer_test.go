@@ -163,6 +163,9 @@ func TestHotlinesOfAVariable(t *testing.T) {
 }
 
 func TestSampleIsBoundedAndEven(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs with LONG=1")
+	}
 	for _, tt := range []struct{ texts, size int }{{2 * maxSampleTexts, 1}, {40_000, 900}} {
 		c := newCorpus(t)
 		for i := range tt.texts {

@@ -159,6 +159,9 @@ func countExact(t *testing.T, r *Result, templates []string) (exact int) {
 }
 
 func TestEqualInputGivesEqualDrafts(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs with LONG=1")
+	}
 	g, _ := newGenerator(t)
 	day := textgen.Options{Count: 2000, Chatter: 0.1, Dirt: 0.1}
 	if !reflect.DeepEqual(inferDay(t, g, day), inferDay(t, g, day)) {
@@ -167,6 +170,9 @@ func TestEqualInputGivesEqualDrafts(t *testing.T) {
 }
 
 func TestChatterGivesNoDraft(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs with LONG=1")
+	}
 	g, _ := newGenerator(t)
 	for _, d := range inferDay(t, g, textgen.Options{Count: *textsFlag, Chatter: 1}).Drafts {
 		t.Errorf("unexpected draft %q for %d texts", d.Text, d.Texts)

@@ -60,6 +60,9 @@ func rawWorkbook(t *testing.T, rows, texts string) []byte {
 }
 
 func TestWorkbookMemory(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs with LONG=1")
+	}
 	const phone, empty = `<c><v>13512340000</v></c>`, "too many empty cells"
 	size := sampleSize
 	for _, test := range []struct{ name, first, cells, texts, listErr, recordsErr string }{

@@ -20,6 +20,9 @@ func importText(t *testing.T, text string) error {
 }
 
 func TestImportMemory(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs with LONG=1")
+	}
 	for _, file := range [][3]string{
 		{"group = core\n", "a\n", ""},
 		{"group = core\n", "a\\\n", ""},
