@@ -19,17 +19,29 @@ const lastTimeout = 5 * time.Minute
 // Other tests may call it: they wait until the serial tests have ended.
 func Test(t *testing.T, f func(t *testing.T)) {
 	t.Helper()
+	EmptyPools()
+	defer EmptyPools()
+	TestKeepingPools(t, f)
+}
+
+// TestKeepingPools is like Test, but saves its four collections, which cost more than a short test
+// of one node. If nodes connect, call EmptyPools before their first connection and after the test.
+func TestKeepingPools(t *testing.T, f func(t *testing.T)) {
+	t.Helper()
 	t.Setenv("GOTMPDIR", tempRoot()) // Setenv also refuses a parallel test.
 	// The race detector crashes if two threads fire fake timers at once (golang/go#78156).
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
-	emptyPools()
-	defer emptyPools()
 	defer sockets.Store(nil)
+	skipped := false
 	synctest.Test(t, func(t *testing.T) {
+		defer func() { skipped = t.Skipped() }()
 		sockets.Store(newSockets())
 		t.Cleanup(func() { time.Sleep(lastTimeout) }) // The time stops after the last cleanup.
 		f(t)
 	})
+	if skipped {
+		t.SkipNow() // synctest would report a pass.
+	}
 }
 
 // Run runs f as a subtest in its own bubble.
@@ -38,8 +50,8 @@ func Run(t *testing.T, name string, f func(t *testing.T)) {
 	t.Run(name, func(t *testing.T) { Test(t, f) })
 }
 
-// emptyPools empties every sync.Pool, which takes two collections.
-func emptyPools() {
+// EmptyPools empties every sync.Pool, which takes two collections.
+func EmptyPools() {
 	runtime.GC()
 	runtime.GC()
 }

@@ -2,6 +2,7 @@ package nodetest
 
 import (
 	"flag"
+	"net"
 	"net/http"
 	"net/netip"
 	"runtime/debug"
@@ -11,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"smppbridge/cluster"
 	"smppbridge/cluster/testdata/faketime"
 	"smppbridge/cluster/testdata/memnet"
 	"smppbridge/cmd/internal/daemontest"
@@ -27,6 +29,9 @@ type bubble struct {
 	network *memnet.Network
 	local   *memnet.Process // owns the sockets of 127.0.0.1
 	sockets sync.Map        // the TCP address that stands for a Unix socket, by its path
+
+	meshUsed  atomic.Bool // a node may have used yamux
+	firstDial sync.Once
 }
 
 // current is nil in real time. One variable is enough, because no other test runs beside a bubble.
@@ -39,9 +44,15 @@ func InFakeTime(outer *testing.T, test func(*testing.T)) {
 	defer current.Store(nil)
 	// The OpenID Connect login and the Tencent simulator use the default transport.
 	defer func(old http.RoundTripper) { http.DefaultTransport = old }(http.DefaultTransport)
-	faketime.Test(outer, func(t *testing.T) {
+	b := &bubble{outer: outer}
+	defer func() {
+		if b.meshUsed.Load() {
+			faketime.EmptyPools()
+		}
+	}()
+	faketime.TestKeepingPools(outer, func(t *testing.T) {
 		time.Sleep(time.Until(fakeStart))
-		b := &bubble{outer: outer, network: memnet.New()}
+		b.network = memnet.New()
 		b.local = b.newProcess(t, "127.0.0.1")
 		current.Store(b)
 		http.DefaultTransport = &http.Transport{DialContext: dialContext}
@@ -57,6 +68,22 @@ func (b *bubble) newProcess(t *testing.T, ip string) *memnet.Process {
 	p.Latency = func(netip.AddrPort) time.Duration { return latency }
 	t.Cleanup(p.Kill)
 	return p
+}
+
+// adjustCluster hides the machine's NTP status. It also keeps the pooled timers of yamux in one bubble.
+func (b *bubble) adjustCluster(c *cluster.Config) {
+	c.Synchronized = nil
+	dial := c.Dial
+	var dials atomic.Int64
+	c.Dial = func(addr string, timeout time.Duration) (net.Conn, error) {
+		// A single node starts with a Raft request to itself, which does not use yamux.
+		wakesItself := dials.Add(1) == 1 && addr == c.Listener.Addr().String()
+		if !wakesItself {
+			b.meshUsed.Store(true)
+			b.firstDial.Do(faketime.EmptyPools)
+		}
+		return dial(addr, timeout)
+	}
 }
 
 // RunInFakeTime runs a subtest in a bubble of its own.

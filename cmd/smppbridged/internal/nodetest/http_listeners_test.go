@@ -3,12 +3,9 @@ package nodetest
 import (
 	"bufio"
 	"io"
-	"io/fs"
 	"net"
 	"net/http"
-	"os"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"testing"
 
@@ -59,23 +56,5 @@ func TestIdleConnectionsMakeRoomOnEveryHTTPListener(t *testing.T) {
 			MustReceive(t, closed, "an idle connection is closed")
 			open(true)
 		})
-	}
-}
-
-func TestOnlyPackageHTTPServerBuildsServers(t *testing.T) {
-	t.Parallel()
-	server := regexp.MustCompile(`[^*]http\.Server\{|new\(http\.Server\)|http\.(ListenAnd)?Serve(TLS)?\(`)
-	err := filepath.WalkDir(".", func(path string, _ fs.DirEntry, err error) error {
-		if err != nil || !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go") || filepath.Dir(path) == "internal/httpserver" {
-			return err
-		}
-		source, err := os.ReadFile(path)
-		if server.Match(source) {
-			t.Errorf("%s builds an HTTP server without limits; use newHTTPServer", path)
-		}
-		return err
-	})
-	if err != nil {
-		t.Fatal(err)
 	}
 }

@@ -9,13 +9,11 @@ import (
 	"io"
 	"net"
 	"net/http"
-	"net/http/httptest"
 	"path/filepath"
 	"testing"
 	"time"
 
 	"smppbridge/bridge/aliyun/aliyunsim"
-	"smppbridge/cluster"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/daemontest"
 	"smppbridge/cmd/internal/nodefiles"
@@ -28,11 +26,11 @@ import (
 
 // Host returns the machine for a node of the running test.
 func Host() node.Host {
-	if current.Load() == nil {
+	b := current.Load()
+	if b == nil {
 		return node.Host{}
 	}
-	withoutNTP := func(c *cluster.Config) { c.Synchronized = nil }
-	return node.Host{Listen: Listen, Dial: dialContext, Cluster: withoutNTP}
+	return node.Host{Listen: Listen, Dial: dialContext, Cluster: b.adjustCluster}
 }
 
 // Listen is like net.Listen.
@@ -133,15 +131,6 @@ func FreeAddr(t *testing.T) string {
 	l := listenAnywhere(t)
 	defer l.Close()
 	return l.Addr().String()
-}
-
-// serveHTTP serves h until the test ends.
-func serveHTTP(t *testing.T, h http.Handler) *httptest.Server {
-	t.Helper()
-	server := &httptest.Server{Listener: listenAnywhere(t), Config: &http.Server{Handler: h}}
-	server.Start()
-	t.Cleanup(server.Close)
-	return server
 }
 
 // onTestNetwork lets a simulator's pushes reach the nodes.
