@@ -185,7 +185,7 @@ func (s *simulation) cutLeaderFromAPI(d *dice) {
 	defer s.locked(func() { s.providers.cutOff = "" })
 
 	routes := []string{mainRoute, secondRoute, tencentRoute}
-	endOutage := s.record(&fault{kind: outages, victims: routes, outage: answerLost, what: "no route answers " + n.id()})
+	endOutage := s.record(&fault{kind: outages, victims: routes, outage: answerLost, onlyFor: n.id(), what: "no route answers " + n.id()})
 	for end := s.now() + 2*handoverWithin; n.Cluster.IsLeader() && s.now() < end; {
 		s.submitPlain(d, pick(d, otp, notice), 1)
 		await(500*ms, ms, func() bool { return !n.Cluster.IsLeader() })

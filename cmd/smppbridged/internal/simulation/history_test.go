@@ -189,8 +189,11 @@ type fault struct {
 	kind    feature
 	victims []string // the nodes or the route
 	outage  string   // the route's answer to all calls
+	onlyFor string   // the node that has the outage, or "" for all
 	what    string
 }
+
+func (f *fault) spares(node string) bool { return f.onlyFor != "" && f.onlyFor != node }
 
 // A term is a period in which a node called itself the leader.
 type term struct {

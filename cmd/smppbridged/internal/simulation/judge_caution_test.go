@@ -42,7 +42,7 @@ func (j *judge) checkSpentCodes(route string) {
 	for _, f := range j.outagesOf(route) {
 		for _, t := range j.terms {
 			spends := f.outage == answerLost || f.outage == answerInternal
-			if !spends || !f.contains(span{t.from - commitWithin, t.from}) {
+			if !spends || f.spares(t.node) || !f.contains(span{t.from - commitWithin, t.from}) {
 				continue
 			}
 			spent := j.spentBy(filter(j.callsIn(t, route), func(c *call) bool { return c.at < f.to }))

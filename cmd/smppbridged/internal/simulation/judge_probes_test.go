@@ -70,7 +70,9 @@ func (j *judge) checkProbes(m *message) {
 // knowsOutage reports whether the call's route at Alibaba Cloud has answered nothing since enough calls
 // of this leader failed to open the circuit.
 func (j *judge) knowsOutage(c *call) bool {
-	outages := filter(j.outagesOf(c.route), func(f *fault) bool { return f.outage == answerLost && f.contains(at(c.at)) })
+	outages := filter(j.outagesOf(c.route), func(f *fault) bool {
+		return f.outage == answerLost && !f.spares(c.node) && f.contains(at(c.at))
+	})
 	terms := filter(j.terms, func(t *term) bool { return t.node == c.node && t.contains(at(c.at)) })
 	if c.atTencent() || len(outages) == 0 || len(terms) == 0 {
 		return false
