@@ -207,19 +207,17 @@ simulate: go-version
 	$(GO) test -count=1 -v -timeout 0 -run '^TestSimulation$$' ./cmd/smppbridged/internal/simulation -seeds $(SEEDS) -from $(FROM)
 
 # In fake time, all timers share one context of the race detector, which crashes if two threads fire them at
-# once (golang/go#78156). So most packages get one thread. Those that run nodes in real time need all threads.
-RACE_TEST = CGO_ENABLED=1 $(GOTEST) -p 3 $(RACE) $(if $(LONG),,-short)
-RACE_PACKAGES = $(if $(LONG),$(PACKAGES),$(MESSAGE_WAY))
-REAL_TIME = ./cmd/% ./cluster ./cluster/...
+# once (golang/go#78156). So a package gets one thread, unless its long tests run nodes in real time.
 # The detector makes the tests compute more than they wait. With more than four at once, their nodes would stall.
 FEW = $(if $(findstring -parallel,$(TESTFLAGS)),,-parallel 4)
+RACE_TEST = CGO_ENABLED=1 $(GOTEST) -p 3 $(FEW) $(RACE) $(if $(LONG),,-short)
+RACE_PACKAGES = $(or $(PKG),$(if $(LONG),$(PACKAGES),$(MESSAGE_WAY)))
+REAL_TIME = ./cluster $(addprefix ./cmd/,smppbridged smppbridged/internal/nodetest smppctl smppload interop clustertest internal/e2e/%)
+ALL_THREADS = $(if $(LONG),$(filter $(REAL_TIME),$(RACE_PACKAGES)))
+ONE_THREAD = $(filter-out $(ALL_THREADS),$(RACE_PACKAGES))
 race: go-version
-ifdef PKG
-	$(RACE_TEST) $(FEW) $(PKG)
-else
-	$(RACE_TEST) $(FEW) $(filter $(REAL_TIME),$(RACE_PACKAGES))
-	$(RACE_TEST) -cpu 1 $(filter-out $(REAL_TIME),$(RACE_PACKAGES))
-endif
+	$(if $(ALL_THREADS),$(RACE_TEST) $(ALL_THREADS))
+	$(if $(ONE_THREAD),$(RACE_TEST) -cpu 1 $(ONE_THREAD))
 
 check: fmt vet staticcheck imports race
 
