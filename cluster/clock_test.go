@@ -89,13 +89,13 @@ func TestSteadyClockOfALeaderNeverGoesBack(t *testing.T) {
 		if was.Before(ahead) {
 			t.Fatalf("time = %v, want at least %v, the time passed to reset", was, ahead)
 		}
-		for time.Since(begin) < 20*time.Millisecond {
+		for from := time.Now(); time.Since(from) < 20*time.Millisecond; {
 			if now := c.now().Round(0); now.Before(was) {
 				t.Fatalf("time = %v, want at least the previous reading %v", now, was)
 			}
 		}
-		took := time.Since(begin)
-		if went := c.now().Round(0).Sub(was); went < 5*time.Millisecond || went > took*3/4 {
+		went := c.now().Round(0).Sub(was)
+		if took := time.Since(begin); went < 5*time.Millisecond || went > took*3/4 {
 			t.Errorf("the clock advanced by %v in %v, want half speed", went, took)
 		}
 	}

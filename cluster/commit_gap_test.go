@@ -9,14 +9,14 @@ import (
 	"github.com/hashicorp/raft"
 
 	"smppbridge/cluster/raftlog"
+	"smppbridge/cluster/testdata/faketime"
 	"smppbridge/store"
 )
 
 func TestAwaitedCommitRestartsTheCommitGap(t *testing.T) {
-	t.Parallel()
 	s := newTestNode(t, nil)
 	s.openStore()
-	synctest.Test(t, func(t *testing.T) {
+	faketime.Test(t, func(t *testing.T) {
 		f := newFSM(s.store, raftlog.NewFault(nil), func(string) {})
 		f.synced = func(uint64) error { return nil }
 		f.decided = func(l *raft.Log, _ store.Result) bool { return l.Index == 1 }
@@ -34,7 +34,6 @@ func TestAwaitedCommitRestartsTheCommitGap(t *testing.T) {
 }
 
 func TestOnlyFrequentSmallCommandsExtendTheCommitGap(t *testing.T) {
-	t.Parallel()
 	const ms = time.Millisecond
 	for name, c := range map[string]struct {
 		every     time.Duration
@@ -51,7 +50,7 @@ func TestOnlyFrequentSmallCommandsExtendTheCommitGap(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			s := newTestNode(t, nil)
 			s.openStore()
-			synctest.Test(t, func(t *testing.T) {
+			faketime.Test(t, func(t *testing.T) {
 				f := newFSM(s.store, raftlog.NewFault(nil), func(string) {})
 				f.synced = func(uint64) error { return nil }
 				f.decided = func(l *raft.Log, _ store.Result) bool { return l.Index == 1 }

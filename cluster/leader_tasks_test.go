@@ -185,9 +185,6 @@ func TestBindsOfDeadNodesAreRemoved(t *testing.T) {
 	faketime.Test(t, func(t *testing.T) {
 		c := startWithLeader(t, func(cfg *cluster.Config) {
 			firstLeads(cfg) // The last check reads one of the leader's counters.
-			// The reaper starts its wait anew after each slow round of the leader's tasks. A comparison of
-			// the states waits for the disk, so it would make every round slow on a busy machine.
-			cfg.MarkInterval, cfg.ReapAfter = time.Hour, 4*time.Second
 		})
 		leader := c.Leader()
 		dead, alive := (leader+1)%3, (leader+2)%3

@@ -233,7 +233,6 @@ func TestRemovedNodeDoesNotDisturb(t *testing.T) {
 		c := startWithLeader(t, func(cfg *cluster.Config) {
 			fastPolling(cfg)
 			if cfg.NodeID == logged {
-				cfg.HeartbeatTimeout, cfg.ElectionTimeout, cfg.LeaderLeaseTimeout = time.Second, time.Second, time.Second // start an election soon
 				cfg.Log = slog.New(slog.NewTextHandler(&log, &slog.HandlerOptions{Level: slog.LevelDebug}))
 			}
 		})

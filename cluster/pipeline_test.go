@@ -3,10 +3,11 @@ package cluster
 import (
 	"io"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"smppbridge/cluster/testdata/faketime"
 )
 
 // Raft stops reading a pipeline's responses when the follower rejects entries or reports a
@@ -70,7 +71,7 @@ func TestPipelinePassesAnswersOn(t *testing.T) {
 // The pipeline sends every request that carries new entries or a new commit index. Any other
 // request is sent only if the pipeline has sent nothing for resendInterval.
 func TestPipelineSkipsRedundantRequests(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	faketime.Test(t, func(t *testing.T) {
 		sent := new(sentPipeline)
 		p := &pipeline{AppendPipeline: sent, safeCommit: raftTransport{synced: allSynced}.safeCommit}
 		for i, step := range []struct {
@@ -106,7 +107,7 @@ func TestPipelineSkipsRedundantRequests(t *testing.T) {
 
 // During a leadership transfer, Raft repeats a request in a loop until the follower has answered.
 func TestPipelineSlowsALoopOfRedundantRequests(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	faketime.Test(t, func(t *testing.T) {
 		sent := new(sentPipeline)
 		p := &pipeline{AppendPipeline: sent, safeCommit: raftTransport{synced: allSynced}.safeCommit}
 		for turns := 0; len(sent.reqs) < 2; turns++ {

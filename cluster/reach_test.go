@@ -121,9 +121,8 @@ func (r *reachRig) restartAs(addr string, works bool) {
 
 func (r *reachRig) elect(i int) {
 	r.t.Helper()
-	r.Eventually("the leadership transfer to succeed", func() bool {
-		return r.Node(i).IsLeader() || r.Node(r.Leader()).Transfer(r.t.Context(), r.Peer(i).ID) == nil && r.Node(i).IsLeader()
-	})
+	handTo(r.t, r.Node(r.Leader()), r.Peer(i).ID)
+	r.Eventually("the leadership transfer to succeed", r.Node(i).IsLeader)
 }
 
 func (r *reachRig) awaitText(get func() error, text string) {
@@ -246,7 +245,9 @@ func TestMovedNodeAsksForAJoin(t *testing.T) {
 		r.restartAs("new.invalid:7775", true)
 		r.awaitText(r.Node(2).Ready, "smppctl cluster join n3 new.invalid:7775")
 		r.awaitLog("must be joined again")
-		r.Eventually("Join to succeed", func() bool { return r.Node(0).Join(t.Context(), "n3", "new.invalid:7775") == nil })
+		if err := r.Node(0).Join(t.Context(), "n3", "new.invalid:7775"); err != nil {
+			t.Fatal(err)
+		}
 		r.Eventually("n3 works", func() bool { return r.Node(2).Ready() == nil && r.Node(2).AddressFault() == nil })
 	})
 }
@@ -272,13 +273,17 @@ func TestCheckLeaveSeesARecentDeath(t *testing.T) {
 func TestRemoveSeesARecentDeath(t *testing.T) {
 	faketime.Test(t, func(t *testing.T) {
 		r := newReachRig(t, 0)
-		r.Eventually("all nodes to answer", func() bool { return r.Node(1).CheckLeave(t.Context()) == nil })
+		if err := r.Node(1).CheckLeave(t.Context()); err != nil {
+			t.Fatal(err)
+		}
 		r.Crash(2)
 		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 		defer cancel()
 		if err := r.Node(0).Remove(ctx, "n2"); !errors.Is(err, cluster.ErrRefused) || !strings.Contains(err.Error(), "n3 first") {
 			t.Fatalf("error = %v, want a refusal that names n3", err)
 		}
-		r.Eventually("the removal of the dead node", func() bool { return r.Node(0).Remove(ctx, "n3") == nil })
+		if err := r.Node(0).Remove(ctx, "n3"); err != nil {
+			t.Fatal(err)
+		}
 	})
 }

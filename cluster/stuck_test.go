@@ -2,26 +2,25 @@ package cluster
 
 import (
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/hashicorp/raft"
 
 	"smppbridge/cluster/raftlog"
+	"smppbridge/cluster/testdata/faketime"
 	"smppbridge/store"
 )
 
 // Node.Stuck must detect that a commit to the store's file hangs. This must work even on an
 // idle follower, where no proposal or Raft log write is pending.
 func TestHangingCommitOfAFollowerIsReported(t *testing.T) {
-	t.Parallel()
 	s := newTestNode(t, nil)
 	s.openStore()
 	store.ReportSteps(s.store, false, func(*store.StepBatch) error {
 		time.Sleep(time.Hour) // delays the commit, in fake time
 		return nil
 	})
-	synctest.Test(t, func(t *testing.T) {
+	faketime.Test(t, func(t *testing.T) {
 		n := &Node{queue: &queue{}, wal: &raftlog.Log{}, fsm: newFSM(s.store, raftlog.NewFault(nil), func(string) {})}
 		if _, err := n.fsm.stage([]*raft.Log{stamped(1, acceptCommand(1, text(1)))}); err != nil {
 			t.Fatal(err)

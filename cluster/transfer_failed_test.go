@@ -4,10 +4,11 @@ import (
 	"errors"
 	"io"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"smppbridge/cluster/testdata/faketime"
 )
 
 func TestFailedTransferNeedsTimeAndProgress(t *testing.T) {
@@ -22,7 +23,7 @@ func TestFailedTransferNeedsTimeAndProgress(t *testing.T) {
 		{"n2", transferRetryDelay, 7, true},
 		{"n2", time.Hour, 6, false},
 	} {
-		synctest.Test(t, func(t *testing.T) {
+		faketime.Test(t, func(t *testing.T) {
 			var failed failedTransfers
 			failed.note("n2", 7)
 			time.Sleep(tt.after)

@@ -85,11 +85,6 @@ func TestWhoGetsAVote(t *testing.T) {
 			ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 			err := s.node.promote(ctx, s.node.lead.current())
 			cancel()
-			// On a slow disk, a promotion may complete after promote has timed out. The test
-			// therefore polls.
-			if test.votes {
-				eventually(t, "n2 to become a voter", func() bool { m, ok := s.node.server("n2"); return !ok || m.Suffrage == raft.Voter })
-			}
 			if m, ok := s.node.server("n2"); !ok || (m.Suffrage == raft.Voter) != test.votes {
 				t.Errorf("%s: voter = %t, want %t (error: %v)", test.name, m.Suffrage == raft.Voter, test.votes, err)
 			}
