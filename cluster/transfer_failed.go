@@ -52,19 +52,30 @@ func (f *failedTransfers) check(id raft.ServerID, applied uint64) error {
 
 var errNoElection = errors.New("the node does not start an election")
 
+// timeoutNowTries is one more than the connections that the transport keeps for a node. After that
+// node's restart, each of them fails once.
+const timeoutNowTries = 4
+
 // TimeoutNow implements raft.Transport. A node whose disk hangs does not answer this request, and
 // raft 1.7.3 takes no writes until the call returns, even after the transfer has timed out.
 func (t raftTransport) TimeoutNow(id raft.ServerID, target raft.ServerAddress, args *raft.TimeoutNowRequest, resp *raft.TimeoutNowResponse) error {
-	var answer raft.TimeoutNowResponse
-	done := make(chan error, 1)
-	go func() { done <- t.NetworkTransport.TimeoutNow(id, target, args, &answer) }() // ends with the transport's timeout
-	select {
-	case err := <-done:
-		*resp = answer
-		return err
-	case <-time.After(t.electionTimeout()):
-		return errNoElection
+	limit := time.After(t.electionTimeout())
+	var err error
+	for range timeoutNowTries {
+		var answer raft.TimeoutNowResponse
+		done := make(chan error, 1)
+		go func() { done <- t.NetworkTransport.TimeoutNow(id, target, args, &answer) }() // ends with the transport's timeout
+		select {
+		case err = <-done:
+		case <-limit:
+			return errNoElection
+		}
+		if err == nil {
+			*resp = answer
+			break
+		}
 	}
+	return err
 }
 
 // electionTimeout returns Raft's current election timeout, which is also that of a transfer.

@@ -3,6 +3,7 @@ package cluster
 import (
 	"errors"
 	"io"
+	"sync"
 	"testing"
 	"time"
 
@@ -46,4 +47,32 @@ func TestTimeoutNowDoesNotWaitForTheTransport(t *testing.T) {
 	if !errors.Is(err, errNoElection) {
 		t.Errorf("TimeoutNow = %v, want %v", err, errNoElection)
 	}
+}
+
+func TestTimeoutNowReachesARestartedNode(t *testing.T) {
+	faketime.Test(t, func(t *testing.T) {
+		s, other := pair(t)
+		addr := other.node.Addr()
+		if err := s.node.Join(t.Context(), "n2", addr); err != nil {
+			t.Fatal(err)
+		}
+		eventually(t, "n2 to vote", func() bool { return other.node.Figures().Voters == 2 })
+		tr := raftTransport{NetworkTransport: s.node.trans, electionTimeout: s.node.electionTimeout}
+		header, target := raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax}, raft.ServerAddress(addr)
+		var fillPool sync.WaitGroup
+		for range 8 {
+			fillPool.Go(func() {
+				_ = tr.RequestPreVote("n2", target, &raft.RequestPreVoteRequest{RPCHeader: header}, &raft.RequestPreVoteResponse{})
+			})
+		}
+		fillPool.Wait()
+		other.stop()
+		other.tune = func(c *Config) { c.NodeID, c.Bootstrap, c.Addr = "n2", false, addr }
+		if err := other.try(); err != nil {
+			t.Fatal(err)
+		}
+		if err := tr.TimeoutNow("n2", target, &raft.TimeoutNowRequest{RPCHeader: header}, &raft.TimeoutNowResponse{}); err != nil {
+			t.Errorf("TimeoutNow = %v, want nil", err)
+		}
+	})
 }
