@@ -106,8 +106,8 @@ func TestUnitLeavesTimeToDrain(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	// A shutdown can take this long in addition to drain_time. See stopBudget in
-	// cmd/smppbridged.
+	// A shutdown can take this long in addition to drain_time. See StopBudget in
+	// cmd/smppbridged/internal/node.
 	const rest = 45 * time.Second
 	if stop := seconds(t, s, "TimeoutStopSec"); stop < drain+rest {
 		t.Errorf("TimeoutStopSec is %v, want at least drain_time %v plus %v", stop, drain, rest)

@@ -41,7 +41,7 @@ func TestCommandLine(t *testing.T) {
 }
 
 // scriptExits implements `exits CODE PROGRAM ARGS...`. The program must exit with CODE within
-// waitTimeout.
+// WaitTimeout.
 func scriptExits(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) < 2 {
 		ts.Fatalf("usage: exits CODE PROGRAM ARGS...")

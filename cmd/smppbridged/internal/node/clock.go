@@ -29,7 +29,7 @@ func (n *Node) clockSources(cfg *cluster.Config) error {
 	if cfg.Now == nil {
 		cfg.Synchronized = ntp.Synchronized
 	}
-	// The closure is needed because n.sender is still nil here. The node sets n.sender before
+	// The closure is needed because n.Sender is still nil here. The node sets n.Sender before
 	// the first call of APITime.
 	cfg.APITime = func(ctx context.Context) (time.Time, error) { return n.Sender.Time(ctx) }
 	return nil

@@ -11,7 +11,7 @@ import (
 )
 
 // NewTrialMonitor returns the monitor for policy trials. In a trial, one account tests a policy
-// change before the other accounts get it. Set n.policies before running the monitor.
+// change before the other accounts get it. Set n.Policies before running the monitor.
 func NewTrialMonitor(n *Node) *trial.Monitor {
 	return &trial.Monitor{
 		Store: n.Store, Journal: n.Journal, Refused: n.Refused, Now: n.Cluster.Now, Log: n.log, Every: n.opts.TrialEvery,

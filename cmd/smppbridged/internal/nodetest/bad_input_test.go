@@ -37,7 +37,7 @@ func (b *bystander) check(t *testing.T) {
 }
 
 // blockedAfter is the longest time that a session may wait for the node. It is
-// shorter than the node's timeouts (see newSystem).
+// shorter than the node's timeouts (see NewSystem).
 const blockedAfter = 20 * time.Second
 
 // newBystander binds a healthy session. When the test ends, the provider must have sent one SMS

@@ -47,7 +47,7 @@ func TestSecondWayOverThreeNodes(t *testing.T) {
 		f.start()
 		_, s := f.Leader()
 		s.fault(aliyunsim.Fault{Kind: aliyunsim.FaultReportNone, Count: 1})
-		// Pause the route to the message centre. Otherwise, on a slow machine, the second SMS could
+		// Pause the route to the message centre. Otherwise the second SMS could
 		// be sent during the leader change.
 		Want(t, "error from pausing the route", s.Bridge.SetBrake(t.Context(), bridge.Brake{Kind: bridge.BrakeRoute, Name: "centre", Mode: bridge.BrakeHold}), nil)
 		e := s.Bind("test", smpp.Transceiver)

@@ -13,7 +13,7 @@ import (
 	"smppbridge/store"
 )
 
-// The timeouts of the shutdown steps must add up to at most stopBudget. The sum excludes the
+// The timeouts of the shutdown steps must add up to at most node.StopBudget. The sum excludes the
 // timeout of the step "SMPP drain", which waits for sessions to end.
 func TestStopIsBounded(t *testing.T) {
 	InFakeTime(t, func(t *testing.T) {

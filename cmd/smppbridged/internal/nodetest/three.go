@@ -81,7 +81,7 @@ func (s *System) moveLeadershipTo(id string) {
 	})
 }
 
-// A result holds the return values of the function start.
+// A result holds the return values of node.Start.
 type result struct {
 	node *node.Node
 	err  error
