@@ -156,6 +156,14 @@ func ParseOptOutChoice(value []byte) (out bool, at time.Time, by string) {
 // CommitOptOuts stores opt-outs and opt-ins. For each key, only the latest choice counts, and
 // it never replaces a newer record. The result is the number of changed records.
 func (c *Current) CommitOptOuts(ctx context.Context, choices []OptOutChoice) (changed int, err error) {
+	if len(choices) == 0 {
+		return 0, nil
+	}
+	// A node that was cut off may lack a newer choice. The store does not compare the times, so of
+	// two choices that are committed at the same moment, the older one can still win.
+	if err := c.node.CatchUp(ctx); err != nil {
+		return 0, err
+	}
 	slices.SortStableFunc(choices, func(x, y OptOutChoice) int { return x.At.Compare(y.At) })
 	last := make(map[string]int, len(choices))
 	for i := range choices {
