@@ -163,7 +163,7 @@ func (d *doctor) tryFolder(result, dir string) bool {
 	case closed:
 		advice = d.sprintf("Run: %s", "install -d -m 0700 "+wording.ShellWord(dir)+" && "+d.Service.giveCommand(dir+"/"))
 	case d.Service.Unit.Protects(dir):
-		target, _ := filepath.EvalSymlinks(existing) // It exists.
+		target, _ := filepath.EvalSymlinks(existing)                   // It exists.
 		advice = d.sprintf(editAdvice, "ReadWriteDirectories="+target) // Every systemd knows this name.
 	default:
 		return true
