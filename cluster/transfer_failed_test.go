@@ -67,6 +67,7 @@ func TestTimeoutNowReachesARestartedNode(t *testing.T) {
 		}
 		fillPool.Wait()
 		other.stop()
+		time.Sleep(3 * time.Millisecond) // A restart outlasts the last answers, whose connections return to the pool.
 		other.tune = func(c *Config) { c.NodeID, c.Bootstrap, c.Addr = "n2", false, addr }
 		if err := other.try(); err != nil {
 			t.Fatal(err)
