@@ -32,7 +32,7 @@ send() {
 	grep -q stat=DELIVRD send.log
 }
 
-# under_binds ALLOWED COMMAND... runs a command that restarts the node, with a bind every 50 ms.
+# under_binds ALLOWED COMMAND... runs a command that restarts the node, while clients keep binding.
 # ALLOWED is a pattern for the acceptable results of the binds.
 under_binds() {
 	local allowed=$1 old client
@@ -49,6 +49,12 @@ under_binds() {
 	rm stop
 	uniq -c binds.log
 	! grep -qvxE "$allowed" binds.log
+}
+
+# replace_with PACKAGE is "dpkg -i". Binds would slow down the unpacking, which leaves the node running.
+replace_with() {
+	dpkg --unpack "$1" >/dev/null
+	under_binds ok dpkg --configure smppbridge
 }
 
 step "install, and follow the first page"
@@ -101,7 +107,7 @@ under_binds ok systemctl restart smppbridged
 step "kill -9, which cuts the binds in progress"
 under_binds 'ok|cut' kill -9 "$(property MainPID)"
 step "upgrade"
-under_binds ok dpkg -i smppbridge_*.deb
+replace_with smppbridge_*.deb
 
 step "drain closes the port, and a restart ends the drain"
 smppctl drain --force --grace 0s
@@ -140,7 +146,7 @@ if [ -d released ]; then
 	systemctl enable --now smppbridged
 	send
 	for package in smppbridge_*.deb released/smppbridge.deb; do
-		under_binds ok dpkg -i "$package"
+		replace_with "$package"
 		smppctl config check $etc/smppbridged.yaml
 		smppctl where 0000000001 | grep DELIVERED
 		send

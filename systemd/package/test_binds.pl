@@ -1,4 +1,4 @@
-# Starts a bind every 50 ms until the file "stop" exists. It prints one result for each: ok, refused,
+# Starts up to 20 binds a second until the file "stop" exists. It prints one result for each: ok, refused,
 # cut or the command_status. It uses only perl-base, which every Debian system has.
 use strict;
 use warnings;
@@ -21,7 +21,8 @@ sub finished {
 }
 
 while (!-e 'stop' || @waiting) {
-	select undef, undef, undef, 0.05;
+	# Slow down while binds wait. An emulated processor could not answer hundreds within bind_timeout.
+	select undef, undef, undef, 0.05 * (1 + @waiting);
 	@waiting = grep { !finished($_) } @waiting;
 	next if -e 'stop';
 	my $socket = IO::Socket::INET->new('127.0.0.1:2775') or do { print "refused: $!\n"; next };
