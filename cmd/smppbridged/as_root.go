@@ -6,6 +6,7 @@ import (
 	"os"
 
 	"smppbridge/cmd/internal/runas"
+	"smppbridge/cmd/internal/unit"
 	"smppbridge/cmd/internal/wording"
 )
 
@@ -17,7 +18,7 @@ func keepDataOwner(config, dataDir string, log *slog.Logger) {
 	}
 	owner, err := runas.Owner(dataDir)
 	if runas.IsServiceConfig(config) && !exists(dataDir) {
-		owner, err = runas.Lookup(runas.ServiceUser)
+		owner, err = runas.Lookup(unit.Installed().User())
 	}
 	if err != nil || owner.ID == 0 {
 		return // The command itself reports a directory that it cannot use.

@@ -22,6 +22,7 @@ func Attach(root *cobra.Command, args []string) []string {
 		root.SetArgs(args)
 		return args
 	}
+	typed := args
 	args, kept := decodeArguments(enc, root, args)
 	root.SetArgs(args)
 	if isTerminal(os.Stdin) {
@@ -32,7 +33,7 @@ func Attach(root *cobra.Command, args []string) []string {
 	}
 	if isTerminal(os.Stderr) {
 		root.SetErr(newWriter(os.Stderr, enc, kept))
-		noteAmbiguous(root.ErrOrStderr(), enc, args, kept)
+		noteAmbiguous(root.ErrOrStderr(), enc, typed, kept)
 	}
 	return args
 }
@@ -41,7 +42,7 @@ func Attach(root *cobra.Command, args []string) []string {
 func noteAmbiguous(out io.Writer, enc encoding.Encoding, args, kept []string) {
 	for _, arg := range args {
 		keepsBytes := slices.ContainsFunc(kept, func(value string) bool { return value != "" && strings.HasSuffix(arg, value) })
-		if other := decode(enc, arg); other != arg && !keepsBytes {
+		if other := decode(enc, arg); other != arg && decodeArgument(enc, arg) == arg && !keepsBytes {
 			fmt.Fprintf(out, "Note: an argument is valid UTF-8, so %q in it was not read as Chinese.\n", nonASCII.FindString(other))
 		}
 	}

@@ -103,7 +103,8 @@ func TestOutputSurvivesSplitAndMissingCharacters(t *testing.T) {
 
 func TestAmbiguousArgumentIsNamed(t *testing.T) {
 	var out strings.Builder
-	noteAmbiguous(&out, simplifiedchinese.GBK, []string{"send", "--text=3¥", "--password=é", "验证码"}, []string{"é"})
+	args := []string{"send", "--text=3¥", "--password=é", "验证码", encoded(t, simplifiedchinese.GBK, "25°C")}
+	noteAmbiguous(&out, simplifiedchinese.GBK, args, []string{"é", ""})
 	if got := out.String(); strings.Count(got, "\n") != 1 || !strings.Contains(got, "楼") {
 		t.Errorf("got %q, want one note, about 楼", got)
 	}

@@ -38,15 +38,23 @@ func (p Prompter) ReadVisible(label string) (string, error) {
 // ReadHidden reads a line without showing it on the terminal. The terminal's settings are
 // restored even if the user presses Ctrl-C.
 func (p Prompter) ReadHidden(label string) (string, error) {
+	answer, err := p.ReadHiddenBytes(label)
+	return p.Text(answer), err
+}
+
+// Text converts the result of ReadHiddenBytes to UTF-8.
+func (p Prompter) Text(typed string) string {
+	if !p.Terminal {
+		return typed
+	}
+	return terminal.Typed(typed)
+}
+
+// ReadHiddenBytes is like ReadHidden, but keeps the terminal's encoding.
+func (p Prompter) ReadHiddenBytes(label string) (string, error) {
 	if !p.Terminal {
 		return p.ReadVisible(label)
 	}
-	answer, err := p.readHiddenBytes(label)
-	return terminal.Typed(answer), err
-}
-
-// readHiddenBytes returns a hidden line in the terminal's encoding.
-func (p Prompter) readHiddenBytes(label string) (string, error) {
 	fd := int(os.Stdin.Fd())
 	state, err := term.GetState(fd)
 	if err != nil {
@@ -107,7 +115,7 @@ func InputPassword(cmd *cobra.Command) (string, error) {
 	if !p.Terminal {
 		return ReadPassword(cmd.InOrStdin())
 	}
-	typed, err := p.readHiddenBytes("password")
+	typed, err := p.ReadHiddenBytes("password")
 	if err != nil {
 		return "", err
 	}

@@ -8,13 +8,14 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"golang.org/x/sys/unix"
 
 	"smppbridge/cmd/internal/nodefiles"
 	"smppbridge/cmd/internal/runas"
+	"smppbridge/cmd/internal/unit"
 	"smppbridge/cmd/internal/wording"
-	"smppbridge/cmd/smppctl/internal/unit"
 	"smppbridge/configs"
 )
 
@@ -23,15 +24,13 @@ type Service struct {
 	Unit     unit.Unit
 	User     runas.User
 	UserName string
+	Active   bool
 }
 
 // InstalledService returns the packaged service, or nil if its user is root or does not exist.
 func InstalledService() *Service {
-	s := &Service{Unit: unit.Installed()}
-	s.UserName = cmp.Or(s.Unit.Value("User"), runas.ServiceUser)
-	if s.Unit.Program != "" && s.Unit.Value("User") == "" {
-		return nil // A unit without a user runs as root.
-	}
+	s := &Service{Unit: unit.Installed(), Active: unit.IsActive()}
+	s.UserName = s.Unit.User()
 	var err error
 	if s.User, err = runas.Lookup(s.UserName); err != nil || s.User.ID == 0 {
 		return nil
@@ -53,6 +52,9 @@ func (d *doctor) checkService() {
 	if d.Service == nil {
 		return
 	}
+	if d.running.DataDir != "" && !d.Service.Active {
+		return // Something else runs the node, and the cures could take its files away.
+	}
 	if d.Service.User.Try(func() {}) != nil {
 		d.add(Warn, "configuration", d.sprintf("the files were not tried as the service's user"), d.sprintf("Run this command with sudo."))
 		return
@@ -68,7 +70,7 @@ func (d *doctor) checkService() {
 		d.tryFile(result, program, unix.X_OK)
 	}
 	if d.running.DataDir != "" {
-		result = Warn // The node runs without the file, which may be a copy that root has left there.
+		result = Warn // The node runs without the file.
 	}
 	if d.tryFolder(result, d.cfg.DataDir) && d.isOwnFolder(d.cfg.DataDir) {
 		d.tryContent(result, d.cfg.DataDir)
@@ -174,10 +176,18 @@ func (d *doctor) tryFolder(result, dir string) bool {
 
 // isOwnFolder reports whether dir can be given to the service with all its content.
 func (d *doctor) isOwnFolder(dir string) bool {
-	entries, _ := os.ReadDir(dir) // A missing folder has none.
+	entries, err := os.ReadDir(dir)
+	isNew := errors.Is(err, fs.ErrNotExist) || len(entries) == 0 && dir == d.cfg.DataDir
 	hasState := unix.Access(filepath.Join(dir, "state.db"), unix.F_OK) == nil
-	inData := filepath.Dir(dir) == filepath.Clean(d.cfg.DataDir)
-	return len(entries) == 0 || hasState || inData || filepath.Base(dir) == "smppbridge"
+	return isNew || hasState || d.isCore(dir) || filepath.Base(dir) == "smppbridge"
+}
+
+// isCore reports whether path is, or lies in, one of the entries of the data directory that hold the
+// messages. Any other entry may be the operator's, such as a copy or a link to the backups.
+func (d *doctor) isCore(path string) bool {
+	relative, _ := filepath.Rel(d.cfg.DataDir, path) // After an error, it is empty.
+	first, _, _ := strings.Cut(relative, "/")
+	return slices.Contains([]string{"state.db", "raft", "journal", "spool"}, first)
 }
 
 // giveCommand returns the command that makes a file, or a folder with its content, the service's own.
@@ -185,11 +195,13 @@ func (s *Service) giveCommand(path string) string {
 	return fmt.Sprintf("chown -R %s: %s && chmod -R u+rwX %[2]s", s.UserName, wording.ShellWord(path))
 }
 
-// tryContent reports the first file at or below root that the service cannot change.
+// tryContent reports the first file at or below root that the service cannot change. It prefers
+// a core file, and only warns of another.
 func (d *doctor) tryContent(result, root string) {
 	if isDir(root) {
 		root = filepath.Clean(root) + "/" // The walk and chown then follow a link.
 	}
+	var found string
 	_ = filepath.WalkDir(root, func(path string, entry fs.DirEntry, err error) error {
 		switch {
 		case err != nil: // A running node deletes files.
@@ -198,15 +210,24 @@ func (d *doctor) tryContent(result, root string) {
 		case entry.Type() == fs.ModeSocket: // A starting node replaces it.
 		case entry.Type() == fs.ModeSymlink && filepath.Dir(path) == filepath.Clean(d.cfg.DataDir) && path != root:
 			// The journal or Raft's log can have a disk of its own.
-			if !isDir(path) || d.tryFolder(result, path) {
+			if d.isCore(path) && (!isDir(path) || d.tryFolder(result, path)) {
 				d.tryContent(result, path)
 			}
-		case d.denied(path, unix.R_OK|unix.W_OK):
-			d.add(result, "disk", d.sprintf("the service's user cannot write %s", path), d.sprintf("Run: %s", d.Service.giveCommand(root)))
+		case !d.denied(path, unix.R_OK|unix.W_OK):
+		case d.isCore(path):
+			found = path
 			return fs.SkipAll
+		default:
+			found = cmp.Or(found, path)
 		}
 		return nil
 	})
+	if !d.isCore(found) {
+		result = Warn
+	}
+	if found != "" {
+		d.add(result, "disk", d.sprintf("the service's user cannot write %s", found), d.sprintf("Run: %s", d.Service.giveCommand(root)))
+	}
 }
 
 func isDir(path string) bool {

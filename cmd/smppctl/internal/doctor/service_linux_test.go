@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"smppbridge/cmd/internal/runas"
-	"smppbridge/cmd/smppctl/internal/unit"
+	"smppbridge/cmd/internal/unit"
 )
 
 const serviceFolder = `
@@ -32,6 +32,7 @@ func TestFilesAreTriedAsTheService(t *testing.T) {
 		systemd      int
 		unit, damage string
 		running      bool
+		byHand       bool
 		want         string // the start of the only finding
 	}{
 		{systemd: 219},
@@ -47,6 +48,16 @@ func TestFilesAreTriedAsTheService(t *testing.T) {
 		{systemd: 219, damage: "chmod 444 data/raft/lock", want: "fail cannot write ./data/raft/lock Run: chown -R sms: ./data/ "},
 		{systemd: 219, damage: "chmod 444 data/raft/lock", running: true, want: "warn cannot write ./data/raft/lock"},
 		{systemd: 219, damage: "mv data/raft .; ln -s ../raft data; chmod 444 raft/lock", want: "fail cannot write ./data/raft/lock Run: chown -R sms: ./data/raft/ "},
+		{systemd: 219, damage: "mv data/raft .; ln -s ../raft data; chmod 555 raft", want: "fail cannot write ./data/raft Run: install -d"},
+		{systemd: 219, damage: "mv data/state.db .; ln -s ../state.db data"},
+		{systemd: 219, damage: "chmod 0 key", running: true, byHand: true},
+		{systemd: 219, damage: "install -m 444 key data/copy", want: "warn cannot write ./data/copy"},
+		{systemd: 219, damage: "install -m 444 key data/copy; chmod 444 data/state.db", want: "fail cannot write ./data/state.db"},
+		{systemd: 219, damage: "install -m 444 key data/copy; rm data/state.db"},
+		{systemd: 219, damage: "mkdir -m 555 backup; ln -s ../backup data"},
+		{systemd: 219, damage: "rm -r data/*; chmod 555 data", want: "fail cannot write ./data Run: install -d"},
+		{systemd: 219, damage: "rm log/*; chmod 555 log", want: "warn cannot write ./log Other programs"},
+		{systemd: 219, damage: "mv log smppbridge; sed -i s,/log/,/smppbridge/, node.yaml; chmod 555 smppbridge", want: "warn cannot write ./smppbridge Run: install -d"},
 		{systemd: 219, damage: "mkdir -m 0 data/lost+found"},
 		{systemd: 219, damage: "chmod 444 log/messages.log", want: "warn cannot write ./log/messages.log"},
 		{systemd: 219, damage: "chmod 555 log", want: "warn cannot write ./log Other programs"},
@@ -65,6 +76,7 @@ func TestFilesAreTriedAsTheService(t *testing.T) {
 			Unit:     unit.Parse(fmt.Sprint("systemd ", tt.systemd), strings.ReplaceAll(tt.unit, "./", dir+"/")),
 			User:     runas.User{ID: cmp.Or(os.Geteuid(), 65534), Group: 65534},
 			UserName: "sms",
+			Active:   tt.running && !tt.byHand,
 		}}}
 		if d.Service.User.Try(func() {}) != nil {
 			t.Skip("root cannot become another user here")

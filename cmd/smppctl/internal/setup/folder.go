@@ -23,7 +23,7 @@ import (
 	"strconv"
 	"strings"
 
-	"smppbridge/cmd/smppctl/internal/unit"
+	"smppbridge/cmd/internal/unit"
 	"smppbridge/configs"
 	"smppbridge/configs/credfile"
 	"smppbridge/store"

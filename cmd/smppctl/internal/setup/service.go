@@ -9,7 +9,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"smppbridge/cmd/smppctl/internal/unit"
+	"smppbridge/cmd/internal/unit"
 )
 
 const dropInDir = "/etc/systemd/system/smppbridged.service.d"

@@ -14,11 +14,11 @@ import (
 	"github.com/spf13/pflag"
 
 	"smppbridge/cmd/internal/nodefiles"
+	"smppbridge/cmd/internal/unit"
 	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/cmd/smppctl/internal/doctor"
 	"smppbridge/cmd/smppctl/internal/enroll"
 	"smppbridge/cmd/smppctl/internal/setup"
-	"smppbridge/cmd/smppctl/internal/unit"
 )
 
 const joinWithin = time.Hour

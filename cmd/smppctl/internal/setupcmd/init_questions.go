@@ -102,7 +102,7 @@ func (s *firstSetup) acceptPrice(answer string) error {
 // choosePassword returns the client's existing password, or a random one.
 func (s *firstSetup) choosePassword() (string, error) {
 	for s.ownPassword || s.canAsk("password") {
-		typed, err := s.ReadHidden(cli.Translate(s.Cmd, "init.ask.password"))
+		typed, err := s.ReadHiddenBytes(cli.Translate(s.Cmd, "init.ask.password"))
 		switch {
 		case err != nil && s.ownPassword:
 			return "", s.fail("no_password")

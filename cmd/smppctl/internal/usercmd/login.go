@@ -81,12 +81,30 @@ func obtainToken(p cli.Prompter, node adminapi.Client, args []string, paste bool
 	case paste:
 		return "", err
 	}
-	req := adminapi.LoginRequest{Name: strings.TrimSpace(answer)}
-	if req.Password, err = p.ReadHidden(cli.Translate(p.Cmd, "user.password")); err != nil {
+	typed, err := p.ReadHiddenBytes(cli.Translate(p.Cmd, "user.password"))
+	if err != nil {
 		return "", err
 	}
-	login, err := adminapi.LogIn.Call(p.Cmd.Context(), node, req, nil)
-	return login.Token, err
+	var token string
+	err = tryPassword(p, typed, func(password string) error {
+		req := adminapi.LoginRequest{Name: strings.TrimSpace(answer), Password: password}
+		login, err := adminapi.LogIn.Call(p.Cmd.Context(), node, req, nil)
+		token = login.Token
+		return err
+	})
+	return token, err
+}
+
+// tryPassword calls try with a user's password in UTF-8. If that is refused, it tries the terminal's
+// own bytes, with which 0.9.0 has set passwords.
+func tryPassword(p cli.Prompter, typed string, try func(password string) error) error {
+	text := p.Text(typed)
+	err := try(text)
+	refused := adminapi.HasStatus(err, http.StatusUnauthorized) || adminapi.HasStatus(err, http.StatusForbidden)
+	if refused && text != typed {
+		return try(typed)
+	}
+	return err
 }
 
 // NewLogout returns the command "smppctl logout".

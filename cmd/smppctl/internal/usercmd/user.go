@@ -177,7 +177,8 @@ func (u *userCommands) password() *cobra.Command {
 func (u *userCommands) changeOwnPassword(cmd *cobra.Command) (err error) {
 	var req adminapi.PasswordRequest
 	p, words := cli.NewPrompter(cmd), cli.TerminalLanguage(cmd)
-	if req.Old, err = p.ReadHidden(words.Sprintf("old password")); err != nil {
+	old, err := p.ReadHiddenBytes(words.Sprintf("old password"))
+	if err != nil {
 		return err
 	}
 	if req.New, err = p.ReadHidden(words.Sprintf("new password")); err != nil {
@@ -191,7 +192,12 @@ func (u *userCommands) changeOwnPassword(cmd *cobra.Command) (err error) {
 	// The node must know whose password to change. A request over the Unix socket does not
 	// identify the user, so disable the socket.
 	u.node.Socket = ""
-	if _, err := adminapi.ChangePassword.Call(cmd.Context(), u.node, req, nil); err != nil {
+	err = tryPassword(p, old, func(password string) error {
+		req.Old = password
+		_, err := adminapi.ChangePassword.Call(cmd.Context(), u.node, req, nil)
+		return err
+	})
+	if err != nil {
 		return err
 	}
 	_, err = fmt.Fprintln(cmd.OutOrStdout(), words.Sprintf("the password was changed"))

@@ -6,13 +6,13 @@ import (
 )
 
 func TestShippedUnitWithDropIns(t *testing.T) {
-	shipped, err := os.ReadFile("../../../../systemd/smppbridged.service")
+	shipped, err := os.ReadFile("../../../systemd/smppbridged.service")
 	if err != nil {
 		t.Fatal(err)
 	}
 	managed := func(u Unit, path string) bool { return u.Managed(path) != "" }
 	ownSecrets := func(u Unit, _ string) bool { return u.ReadsOwnSecrets() }
-	runsAs := func(u Unit, name string) bool { return u.Value("User") == name }
+	runsAs := func(u Unit, name string) bool { return u.User() == name }
 	for i, tt := range []struct {
 		version, dropIn string
 		ask             func(Unit, string) bool
@@ -25,6 +25,8 @@ func TestShippedUnitWithDropIns(t *testing.T) {
 		{"247", "", ownSecrets, "", false},
 		{"", "", ownSecrets, "", false},
 		{"219", "User = sms\n# User=other", runsAs, "sms", true},
+		{"219", "User=", runsAs, "root", true},
+		{"219", "User=\nExecStart=", runsAs, "smppbridge", true},
 		{"252", "", Unit.Omits, "access_key", false},
 		{"252", "", Unit.Omits, "robot", true},
 		{"252", "LoadCredentialEncrypted=robot:/etc/robot", Unit.Omits, "robot", false},

@@ -2,6 +2,7 @@
 package unit
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"os/exec"
@@ -9,6 +10,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"smppbridge/cmd/internal/runas"
 )
 
 // These are the first versions of systemd with a feature.
@@ -47,6 +50,11 @@ func Installed() Unit {
 	return Parse(string(version), string(text))
 }
 
+// IsActive reports whether systemd runs the service now.
+func IsActive() bool {
+	return exec.Command("systemctl", "--quiet", "is-active", "smppbridged.service").Run() == nil
+}
+
 var execStart = regexp.MustCompile(`(?m)^ExecStart=("[^"]*"|\S*)`)
 
 // Parse reads the output of "systemctl --version" and "systemctl cat".
@@ -74,6 +82,14 @@ func (u Unit) Value(key string) string {
 		return words[len(words)-1]
 	}
 	return ""
+}
+
+// User returns the name of the service's user. For an unknown unit, it is that of the shipped one.
+func (u Unit) User() string {
+	if u.Program == "" {
+		return cmp.Or(u.Value("User"), runas.ServiceUser)
+	}
+	return cmp.Or(u.Value("User"), "root")
 }
 
 // Words returns the values of directives that hold lists.
