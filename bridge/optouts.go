@@ -126,8 +126,7 @@ func (b *Bridge) SetOptOuts(ctx context.Context, system string, numbers []string
 	if a == nil {
 		return 0, ErrNoAccount
 	}
-	// CommitOptOuts below reads this node's store to find out which settings change. So the
-	// store must first catch up with the cluster.
+	// The choices get their time after this wait, so they beat each choice that was committed before.
 	if err := b.state.CatchUp(ctx); err != nil {
 		return 0, fmt.Errorf("set opt-outs: %w", err)
 	}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"smppbridge/bridge/provider"
+	"smppbridge/bridge/state"
 	"smppbridge/store"
 )
 
@@ -37,7 +38,7 @@ type Uncertain struct {
 // If this node cannot catch up with the leader, Uncertain returns an error, because the list
 // could be stale.
 func (b *Bridge) Uncertain(ctx context.Context, after uint64, limit int) (list []Uncertain, total int, err error) {
-	syncing, cancel := context.WithTimeout(ctx, syncTimeout)
+	syncing, cancel := context.WithTimeout(ctx, state.CatchUpTimeout)
 	defer cancel()
 	if err := b.state.Cluster.Sync(syncing); err != nil {
 		return nil, 0, fmt.Errorf("%w: %w", errLeaderUnreachable, err)

@@ -53,7 +53,7 @@ func (f *failedTransfers) check(id raft.ServerID, applied uint64) error {
 var errNoElection = errors.New("the node does not start an election")
 
 // timeoutNowTries is one more than the connections that the transport keeps for a node. After that
-// node's restart, each of them fails once.
+// node's restart, each of them fails once. If only an answer was lost, the repeat costs one more election.
 const timeoutNowTries = 4
 
 // TimeoutNow implements raft.Transport. A node whose disk hangs does not answer this request, and

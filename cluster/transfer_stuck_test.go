@@ -54,3 +54,15 @@ func TestNewLeaderThatCannotWrite(t *testing.T) {
 		})
 	}
 }
+
+func TestFailedTransferCountsInItsTerm(t *testing.T) {
+	faketime.Test(t, func(t *testing.T) {
+		s := newTestNode(t, nil)
+		s.start()
+		r := s.node.lead.current()
+		err := s.node.beginTransfer(r, raft.Server{ID: "n2", Address: "127.0.0.1:1"}).Error()
+		if err == nil || r.blockedByEarlierTransfer(raft.ErrLeadershipTransferInProgress) {
+			t.Errorf("transfer = %v with a count of %d, want an error and 1", err, r.transfers.Load())
+		}
+	})
+}

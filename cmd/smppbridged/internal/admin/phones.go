@@ -24,6 +24,7 @@ func (s *Server) sendTest(r request, req adminapi.TestMessage) (out adminapi.Tes
 	if !ref.Valid(req.Ref) || len(req.Ref) > maxTestRef || req.Template == "" {
 		return out, badRequest(`a test needs a template, and a ref of 1 to %d ASCII letters, digits, "-", "_" or ":"`, maxTestRef)
 	}
+	s.awaitElection(r.Context())
 	if err := s.Ready(); err != nil {
 		return out, err
 	}

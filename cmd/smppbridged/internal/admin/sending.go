@@ -16,6 +16,7 @@ import (
 	"smppbridge/bridge/dispatch"
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/quality"
+	"smppbridge/bridge/state"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/wording"
 	"smppbridge/cmd/smppbridged/internal/missing"
@@ -119,6 +120,7 @@ func (s *Server) releaseBrake(r request, _ empty) (_ adminapi.ChangedBrake, err 
 
 // routes gets the state of the SMS routes from the leader.
 func (s *Server) routes(r request, _ empty) (out adminapi.Routes, err error) {
+	s.awaitElection(r.Context())
 	ctx, cancel := context.WithTimeout(r.Context(), leaderWithin)
 	defer cancel()
 	leader := s.Cluster.LeaderID()
@@ -126,6 +128,9 @@ func (s *Server) routes(r request, _ empty) (out adminapi.Routes, err error) {
 		return out, errors.New("the cluster has no leader, so no messages are being sent")
 	}
 	answer, err := s.AskRoutes(ctx, leader)
+	if err != nil && state.Sleep(ctx, leaderStart) {
+		answer, err = s.AskRoutes(ctx, leader)
+	}
 	if err != nil {
 		return out, adminapi.WithStatus(http.StatusServiceUnavailable, err)
 	}
@@ -134,6 +139,20 @@ func (s *Server) routes(r request, _ empty) (out adminapi.Routes, err error) {
 	}
 	out.Quality, err = quality.Decisions(s.Store)
 	return out, adminapi.WithStatus(http.StatusInternalServerError, err)
+}
+
+// leaderStart is the time that a new leader gets to begin sending.
+const leaderStart = 300 * time.Millisecond
+
+// awaitElection lets a follower wait for a leader, unless it has lacked one for longer than an election takes.
+func (s *Server) awaitElection(ctx context.Context) {
+	silence := s.Cluster.Figures().LastContact
+	if silence <= 0 || silence >= state.CatchUpTimeout {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, state.CatchUpTimeout-silence)
+	defer cancel()
+	_ = s.Cluster.Sync(ctx) // The caller reports a missing leader.
 }
 
 // outcomes returns this node's table of API result codes.

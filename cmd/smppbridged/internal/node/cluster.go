@@ -17,9 +17,9 @@ const (
 	// raftTimeout is the leader's lease, and the timeout of heartbeats and elections. With the
 	// shorter defaults of package cluster, each stall of a crowded host causes an election.
 	raftTimeout = time.Second
-	// electionWithin is how long a command waits for a leader. A follower needs up to three
-	// timeouts to give a dead leader up.
-	electionWithin = 4 * raftTimeout
+	// electionTimeouts is how many of them a command waits for a leader. A follower needs up to
+	// three to give a dead leader up.
+	electionTimeouts = 4
 )
 
 // clusterConfig converts the node's options into the settings of package cluster.
@@ -44,7 +44,7 @@ func clusterConfig(n *Node) cluster.Config {
 		HeartbeatTimeout:   timeout,
 		ElectionTimeout:    timeout,
 		LeaderLeaseTimeout: timeout,
-		EnqueueTimeout:     electionWithin,
+		EnqueueTimeout:     electionTimeouts * timeout,
 	}
 	if c.Advertise != "" {
 		cfg.Addr, cfg.Listen = c.Advertise, c.Listen

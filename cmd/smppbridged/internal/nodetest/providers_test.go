@@ -84,9 +84,10 @@ func (r *providersRig) wantResultOfUncertainCall(c *testCode) {
 	// cannot match a report to its message.
 	case r.tested.kind == configs.KindAliyunIntl:
 		r.wantResult(c, "UNKNOWN with 1 SMS")
-	// With the remaining provider, the delivery report decides. On a busy machine, the node may
-	// stop waiting before the report arrives.
-	default:
+	// With the remaining provider, the delivery report decides.
+	case current.Load() != nil:
+		r.wantResult(c, "DELIVRD with 1 SMS")
+	default: // In real time, the node may stop waiting before the report arrives.
 		r.wantResult(c, "DELIVRD with 1 SMS", "UNKNOWN with 1 SMS")
 	}
 }
