@@ -533,7 +533,7 @@ groups:
       # Faults of the provider account: arrears, keys, permission. They do not go away by themselves.
       - record: smppbridge:account_refusals
         expr: >-
-          sum by (route, code) (increase(smppbridge_aliyun_calls_total{code=~"isv\\.AMOUNT_NOT_ENOUGH|isv\\.OUT_OF_SERVICE|isv\\.PRODUCT_UN_SUBSCRIPT|isv\\.PRODUCT_UNSUBSCRIBE|isv\\.ACCOUNT_.*|isv\\.SECURITY_FROZEN_ACCOUNT|isv\\.DENY_IP_RANGE|isv\\.(DAY|MONTH)_LIMIT_CONTROL|isp\\.RAM_PERMISSION_DENY|SignatureDoesNotMatch|InvalidAccessKeyId.*|Forbidden.*|NoPermission.*|InvalidTimeStamp.*|IncompleteSignature|InvalidSecurityToken|InvalidVersion|InvalidAction\\.NotFound|no_credentials"}[5m]))
+          sum by (route, code) (increase(smppbridge_aliyun_calls_total{code=~"isv\\.AMOUNT_NOT_ENOUGH|isv\\.OUT_OF_SERVICE|isv\\.PRODUCT_UN_SUBSCRIPT|isv\\.PRODUCT_UNSUBSCRIBE|isv\\.ACCOUNT_.*|isv\\.SECURITY_FROZEN_ACCOUNT|isv\\.DENY_IP_RANGE|isv\\.(DAY|MONTH)_LIMIT_CONTROL|isp\\.RAM_PERMISSION_DENY|SignatureDoesNotMatch|InvalidAccessKeyId.*|Forbidden.*|NoPermission.*|InvalidTimeStamp.*|IllegalTimestamp|IncompleteSignature|InvalidSecurityToken|InvalidVersion|InvalidAction\\.NotFound|no_credentials"}[5m]))
           or sum by (route, code) (increase(smppbridge_tencent_calls_total{class="account"}[5m]))
 
       - alert: SmppbridgeRouteFails

@@ -7,6 +7,8 @@ import (
 	"encoding/xml"
 	"fmt"
 	"net/http"
+	"regexp"
+	"slices"
 	"strings"
 
 	"smppbridge/bridge/provider"
@@ -165,12 +167,26 @@ func (t *Table) unknownCode(code string, to []provider.Recipient) string {
 			return ""
 		}
 	}
-	for i := range to {
-		if revealsParam(name, to[i].Params) {
-			return ""
-		}
+	if revealsAny(name, to) {
+		return ""
 	}
 	return code
+}
+
+// gatewayCodeShape allows no digits, so a match holds no phone number.
+var gatewayCodeShape = regexp.MustCompile(`^[A-Z][A-Za-z._]{2,63}$`)
+
+// unknownGatewayCode is like unknownCode for an error of the API gateway, such as EndpointRetired.
+func (t *Table) unknownGatewayCode(f failure, to []provider.Recipient) string {
+	unknown := f.status >= 400 && t.lookup(f.code, 0).code == codeOther
+	if !unknown || !gatewayCodeShape.MatchString(f.code) || revealsAny(strings.ToUpper(f.code), to) {
+		return ""
+	}
+	return f.code
+}
+
+func revealsAny(name string, to []provider.Recipient) bool {
+	return slices.ContainsFunc(to, func(r provider.Recipient) bool { return r.Params != "" && revealsParam(name, r.Params) })
 }
 
 // revealsParam reports whether logging an error code's name could reveal the value of a

@@ -1,6 +1,7 @@
 package aliyun
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"log/slog"
@@ -201,13 +202,17 @@ func (c *Client) send(ctx context.Context, r *route, call provider.Call, build f
 	got := r.call(context.WithoutCancel(ctx), keys, request)
 	c.metrics.observe(r.Name, c.now().Sub(start))
 	c.noteDate(got.Header)
+	unknown := c.table.Load().unknownGatewayCode(got.failure, call.Recipients)
+	if unknown != "" {
+		got.detail = "the gateway said " + unknown
+	}
 	var a provider.Answer
 	if c.site != nil {
 		a = c.siteAnswer(call, got)
 	} else {
 		a = c.answerFromReply(call, got)
 	}
-	a.Fault = got.fault()
+	a.Said, a.Fault = cmp.Or(a.Said, unknown), got.fault()
 	got.transport.Explain(&a)
 	return a
 }

@@ -116,7 +116,7 @@ func (t *Table) answer(e ended, now time.Time) provider.Answer {
 	case classRetry, classThrottle:
 		a.Kind = store.OutcomeRetry
 	}
-	a.Cause = &callError{action: e.action, code: r.code, status: e.status, detail: e.detail, internal: internal}
+	a.Cause = &callError{action: e.action, code: r.code, status: e.status, detail: e.detail, internal: internal, stays: t.staying[r.code]}
 	return a
 }
 
@@ -189,10 +189,13 @@ type callError struct {
 	denied bool
 
 	internal bool // whether the code is one of the API's internal errors
+	stays    bool
 }
 
-// Is makes an internal error match fault.ErrInternal.
-func (e *callError) Is(target error) bool { return e.internal && target == fault.ErrInternal }
+// Is matches fault.ErrInternal and fault.ErrStays.
+func (e *callError) Is(target error) bool {
+	return e.internal && target == fault.ErrInternal || e.stays && target == fault.ErrStays
+}
 
 // Denied reports whether the API itself has refused a query. Package liveness uses it.
 func (e *callError) Denied() bool { return e.denied }

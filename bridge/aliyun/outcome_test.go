@@ -111,6 +111,7 @@ var gatewayCases = []struct {
 	{403, outcomeCase{"NoPermission", retry, "055", 0x08, ""}, true},
 	{400, outcomeCase{"InvalidTimeStamp.Expired", retry, "061", 0x08, ""}, true},
 	{400, outcomeCase{"InvalidTimeStamp.Format", retry, "061", 0x08, "InvalidTimeStamp"}, true},
+	{400, outcomeCase{"IllegalTimestamp", retry, "061", 0x08, ""}, true},
 	{409, outcomeCase{"Duplicate", uncertain, "099", 0x45, "other"}, false},
 	{400, outcomeCase{"SignatureNonceUsed", uncertain, "062", 0x08, ""}, false},
 	{400, outcomeCase{"MissingSecurityToken", retry, "060", 0x08, ""}, false},
@@ -264,6 +265,27 @@ func TestUnknownCodeInCause(t *testing.T) {
 		got := builtin.describeUnknown(tt.code, []provider.Recipient{{Params: tt.params}})
 		if (got == "unknown code "+tt.code) != tt.shown || (got == "") == tt.shown {
 			t.Errorf("describeUnknown(%s, %s) = %q; code should be shown: %v", tt.code, tt.params, got, tt.shown)
+		}
+	}
+}
+
+func TestUnknownCodeOfTheGateway(t *testing.T) {
+	for _, tt := range []struct {
+		code   string
+		status int
+		params string
+		shown  bool
+	}{
+		{"Endpoint.Retired", 400, `{"code":"482913"}`, true},
+		{"EndpointRetired", 503, "", true},
+		{"EndpointRetired", 0, "", false},
+		{"Forbidden.RAM", 403, "", false},
+		{"Bad13800001111", 400, "", false},
+		{"DearAlice", 400, `{"name":"alice"}`, false},
+	} {
+		got := builtin.unknownGatewayCode(failure{code: tt.code, status: tt.status}, []provider.Recipient{{Params: tt.params}})
+		if (got != "") != tt.shown {
+			t.Errorf("%+v: got %q", tt, got)
 		}
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"smppbridge/bridge/internal/fault"
 	"smppbridge/store"
 )
 
@@ -72,7 +73,20 @@ func NewTable(over map[string]Outcome) (*Table, error) {
 	t.fromPolicy = len(exact)
 	t.familiesFromPolicy = len(prefixes)
 	t.keepScopes(exact, prefixes)
+	t.staying = stayingCodes(over)
 	return t, nil
+}
+
+// stayingCodes returns the overridden codes after which a message takes no other route. A block
+// list or a phone's limit remains one under another class or err.
+func stayingCodes(over map[string]Outcome) map[string]bool {
+	staying := make(map[string]bool, len(over))
+	for code, o := range over {
+		r := builtin.lookup(code, 0)
+		concernsMessage := r.class == classPhone || r.class == classPermanent && !fault.MayConcernRoute(r.err)
+		staying[code] = concernsMessage || o.Class == classNames[classPermanent]
+	}
+	return staying
 }
 
 // override applies o to a copy of the built-in row for a result code.

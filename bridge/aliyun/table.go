@@ -113,6 +113,7 @@ var rows = []row{
 	{"InvalidAccessKeyId.NotFound", classAccount, store.EndRejected, "060", csSysErr},
 	{"InvalidAccessKeyId.Inactive", classAccount, store.EndRejected, "060", csSysErr},
 	{"InvalidTimeStamp.Expired", classAccount, store.EndRejected, "061", csSysErr},
+	{"IllegalTimestamp", classAccount, store.EndRejected, "061", csSysErr},
 	// An unknown version or action means that the endpoint belongs to another API.
 	{"InvalidVersion", classAccount, store.EndRejected, "036", csSysErr},
 	{"InvalidAction.NotFound", classAccount, store.EndRejected, "036", csSysErr},

@@ -1,6 +1,8 @@
 package upstream
 
 import (
+	"errors"
+
 	"smppbridge/bridge/provider"
 	"smppbridge/smpp"
 	"smppbridge/store"
@@ -128,6 +130,9 @@ func refusal(st smpp.Status) provider.Answer {
 		a = rejected("", errOther)
 	}
 	a.Code, a.Said = codeOf(st), st.String()
+	if a.Code == codeOther {
+		a.Cause = errors.New("unknown status " + a.Said)
+	}
 	return a
 }
 

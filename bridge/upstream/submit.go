@@ -2,9 +2,11 @@ package upstream
 
 import (
 	"context"
+	"fmt"
 	"strings"
 	"time"
 
+	"smppbridge/bridge/internal/fault"
 	"smppbridge/bridge/provider"
 	"smppbridge/configs"
 	"smppbridge/smpp"
@@ -121,6 +123,9 @@ func (r *route) laterPartAnswer(resp response) provider.Answer {
 	a := r.toAnswer(resp)
 	if a.Kind == store.OutcomeRetry {
 		a = rejected(a.Code, a.Err)
+	}
+	if a.Kind == store.OutcomeRejected {
+		a.Cause = fmt.Errorf("a part was sent, so %w", fault.ErrStays)
 	}
 	return a
 }

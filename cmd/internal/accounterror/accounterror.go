@@ -74,6 +74,7 @@ var lasting = []Error{
 	{"isv.DAY_LIMIT_CONTROL", Limit, "next.RouteStopped.limit", false},
 	{"isv.MONTH_LIMIT_CONTROL", Limit, "next.RouteStopped.limit", false},
 	{"InvalidTimeStamp*", WrongClock, "cure.wrong_clock", false},
+	{"IllegalTimestamp", WrongClock, "cure.wrong_clock", false},
 
 	{"isv.PRODUCT_UN_SUBSCRIPT", NotOpened, "cure.not_opened", true},
 	{"isv.PRODUCT_UNSUBSCRIBE", NotOpened, "cure.not_opened", true},

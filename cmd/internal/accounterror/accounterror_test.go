@@ -86,7 +86,7 @@ func TestVerdicts(t *testing.T) {
 		InvalidSecurityToken InvalidSecurityToken.Expired InvalidSecurityToken.Malformed MissingSecurityToken
 		SignatureDoesNotMatch isv.DENY_IP_RANGE `
 	ofMachine := strings.Fields(both + `isp.RAM_PERMISSION_DENY Forbidden Forbidden.RAM NoPermission no_credentials
-		IncompleteSignature InvalidTimeStamp InvalidTimeStamp.Expired`)
+		IncompleteSignature InvalidTimeStamp InvalidTimeStamp.Expired IllegalTimestamp`)
 	ofKey := strings.Fields(both + "isv.PRODUCT_UN_SUBSCRIPT isv.PRODUCT_UNSUBSCRIBE isv.ACCOUNT_NOT_EXISTS")
 	codes := slices.Concat(ofMachine, ofKey, []string{""})
 	for code := range sendingCodes(t) {

@@ -60,6 +60,7 @@ var releasedVariants = map[accounterror.Cause]string{
 	accounterror.BadKey:     `InvalidAccessKeyId.*|InvalidSecurityToken|no_credentials`,
 	accounterror.Permission: `isp\.RAM_PERMISSION_DENY|NoPermission.*`,
 	accounterror.Limit:      `isv\.(DAY|MONTH)_LIMIT_CONTROL`,
+	accounterror.WrongClock: `InvalidTimeStamp.*`,
 	accounterror.NotOpened:  `isv\.PRODUCT_UN_SUBSCRIPT|isv\.PRODUCT_UNSUBSCRIBE|isv\.ACCOUNT_NOT_EXISTS`,
 }
 

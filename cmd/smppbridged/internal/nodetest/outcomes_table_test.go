@@ -150,6 +150,7 @@ func gatewayCases() []apiCase {
 		gateway(403, "NoPermission", treatRetry, sysErr, "055"),
 		gateway(400, "InvalidTimeStamp.Expired", treatRetry, sysErr, "061"),
 		gateway(400, "InvalidTimeStamp.Format", treatRetry, sysErr, "061"),
+		gateway(400, "IllegalTimestamp", treatRetry, sysErr, "061"),
 		gateway(400, "SignatureNonceUsed", treatUncertain, ok, "062"),
 		gateway(400, "MissingSecurityToken", treatRetry, sysErr, "060"),
 		gateway(400, "InvalidSecurityToken.Expired", treatRetry, sysErr, "060"),
