@@ -34,6 +34,7 @@ import (
 	"smppbridge/configs"
 	"smppbridge/smpp"
 	"smppbridge/store"
+	"smppbridge/store/journal"
 )
 
 // Config configures a Bridge.
@@ -173,7 +174,7 @@ func New(cfg Config) (*Bridge, error) {
 		ByBizID: byBizID, QuerierOf: monitor.QuerierOf, AskEarly: cfg.AskEarly, Expire: b.courier.DropExpired, Registerer: cfg.Registerer})
 	b.quality = quality.NewController(b.state, b.policy, cfg.Quality)
 	b.dispatcher = dispatch.NewDispatcher(dispatch.Options{Node: b.state, Policy: b.policy, Sender: b.cfg.Sender, Outcomes: b.outcomes,
-		Prefer: (&quality.Chooser{Store: cfg.Store}).Prefer, Registerer: cfg.Registerer})
+		Prefer: (&quality.Chooser{Store: cfg.Store}).Prefer, Carrier: journal.Carrier, Registerer: cfg.Registerer})
 	b.secondWay = secondway.NewWatcher(b.state, b.policy, func() bool { return b.Paused() || b.outcomes.UncheckedBefore() != 0 }, cfg.Registerer)
 	b.secondWay.Ask = b.outcomes.AskNow
 	if cfg.Paused {

@@ -219,7 +219,7 @@ func (pl *planner) classify(dr *roundPlan, q *backlog, s *source, items []store.
 			continue
 		}
 		p, end, ok := examine(pl.current, dr.policy, it, dr.now)
-		p.refused = pl.routes.wasRefused(&it.Status)
+		pl.routes.recall(&p)
 		switch {
 		case !ok:
 			dr.seen[it.Number] = true

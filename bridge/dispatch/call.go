@@ -22,6 +22,7 @@ type call struct {
 	generation uint64 // value of circuit.generation when the call was planned
 	planned    time.Time
 	turnBefore uint64 // value of backlog.lastTurn when the call was planned
+	verdict
 }
 
 // Messages can share a call only if they have the same batchKey and route.
@@ -77,7 +78,7 @@ func (pl *planner) fillCall(dr *roundPlan, q *backlog, i int, r *policy.Route) (
 	maxCount := min(first.batchSize(), maxRoundMessages-dr.members)
 	c := newCall(&q.ready[i], r)
 	c.risky = pl.routes.risks(&first, r, dr.now)
-	if maxCount <= 1 || c.risky || !pl.routes.takesBatches(r, &first) {
+	if maxCount <= 1 || pl.routes.risksAlone(&first, r, dr.now) || !pl.routes.takesBatches(r, &first) {
 		return c, nil
 	}
 	c.members = slices.Grow(c.members, min(maxCount, len(q.ready)-i)-1)
@@ -100,7 +101,7 @@ func (pl *planner) fillCall(dr *roundPlan, q *backlog, i int, r *policy.Route) (
 		isAlike := p.template == first.template && p.group() == first.group() && p.preferred == first.preferred &&
 			p.Status.Blocked == first.Status.Blocked
 		fits := p.state == notTried && isAlike && !p.Status.Alone && !phones[phone]
-		if fits && !pl.routes.hasFailed(p.Number, r) && !pl.routes.risks(p, r, dr.now) && !pl.routes.isSuspect(p, r) {
+		if fits && !pl.routes.hasFailed(p.Number, r) && !pl.routes.risksAlone(p, r, dr.now) && !pl.routes.isSuspect(p, r) {
 			phones[phone], p.state = true, inCall
 			c.members = append(c.members, *p)
 			taken = append(taken, at)

@@ -52,17 +52,16 @@ func TestNewLeaderNeedsOneRoundTrip(t *testing.T) {
 		name    string
 		takes   time.Duration
 		queries error
-		before  int // the calls before the first answer
 	}{
-		{"a healthy API", roundTrip, nil, 1},
-		{"a slow API", 3 * time.Second, nil, 2},
-		{"a gateway that passes only sends", roundTrip, errSilent, 1},
+		{"a healthy API", roundTrip, nil},
+		{"a slow API", 3 * time.Second, nil},
+		{"a gateway that passes only sends", roundTrip, errSilent},
 	} {
 		underNewLeader(t, tt.name, cautionPolicy, func(t *testing.T, r *pingRig) {
 			r.callsTake(tt.takes)
 			r.queriesEnd(tt.queries, tt.takes)
 			codes := r.accept("any", "码1234", waitingCodes)
-			r.wantRisked(tt.takes-time.Millisecond, codes, tt.before)
+			r.wantRisked(tt.takes-time.Millisecond, codes, circuitFailures)
 			r.wantRisked(time.Millisecond, codes, waitingCodes)
 			r.wantSent(tt.takes+atOnce, codes...)
 			r.mu.Lock()
@@ -80,9 +79,6 @@ func TestNewLeaderInAnOutage(t *testing.T) {
 	for name, after := range map[string]time.Duration{"503": roundTrip, "the API hangs": 30 * time.Second} {
 		inOutage(t, name, after, func(t *testing.T, r *pingRig) {
 			codes := r.accept("main", "码1234", waitingCodes)
-			r.wantRisked(riskEvery-time.Millisecond, codes, 1)
-			r.wantOpen("a1", false)
-			r.wantRisked(time.Millisecond, codes, 2)
 			r.wantRisked(time.Minute, codes, circuitFailures)
 			r.wantOpen("a1", true)
 			r.callsTake(0)
@@ -97,14 +93,14 @@ func TestNewLeaderInAnOutage(t *testing.T) {
 	})
 	inOutage(t, "the first codes come after an hour", roundTrip, func(t *testing.T, r *pingRig) {
 		pass(time.Hour)
-		r.wantRisked(time.Second, r.accept("main", "码1234", waitingCodes), 1)
+		r.wantRisked(time.Second, r.accept("main", "码1234", waitingCodes), circuitFailures)
 	})
 	inOutage(t, "the other codes take the next route", roundTrip, func(t *testing.T, r *pingRig) {
-		r.wantSent(9*time.Second, r.accept("any", "码1234", waitingCodes)[circuitFailures:]...)
+		r.wantSent(time.Second, r.accept("any", "码1234", waitingCodes)[circuitFailures:]...)
 	})
-	inOutage(t, "the next route is down too", roundTrip, func(t *testing.T, r *pingRig) {
+	inOutage(t, "the next routes are down too", roundTrip, func(t *testing.T, r *pingRig) {
 		r.fail(lostCall, allCalls)
-		r.wantRisked(9*time.Second, r.accept("any", "码1234", waitingCodes), circuitFailures+1)
+		r.wantRisked(time.Second, r.accept("any", "码1234", waitingCodes), 3*circuitFailures)
 	})
 	inOutage(t, "a large backlog causes no busy loop, and lets notices pass", time.Minute, func(t *testing.T, r *pingRig) {
 		r.accept("main", "久hello", backlogReads+100)
@@ -125,7 +121,7 @@ func TestEachNewRouteIsCautious(t *testing.T) {
 		if err := r.current.Reload(); err != nil {
 			t.Fatal(err)
 		}
-		r.wantRisked(time.Second, r.accept("main", "码1234", waitingCodes), 1)
+		r.wantRisked(time.Second, r.accept("main", "码1234", waitingCodes), circuitFailures)
 	})
 }
 
@@ -135,10 +131,10 @@ func TestWhichMessagesTheCautionHolds(t *testing.T) {
 		want             int
 	}{
 		{"notices that can be resent", "知hello", configs.KindDysmsapi, 8},
-		{"codes that expire before their resend", "再1234", configs.KindDysmsapi, 1},
-		{"a batch that is never resent", "久hello", configs.KindDysmsapi, 1},
-		{"notices at Tencent Cloud", "知hello", configs.KindTencent, 1},
-		{"notices at a message centre", "知hello", configs.KindSMPP, 1},
+		{"codes that expire before their resend", "再1234", configs.KindDysmsapi, circuitFailures},
+		{"a batch that is never resent", "久hello", configs.KindDysmsapi, circuitFailures},
+		{"notices at Tencent Cloud", "知hello", configs.KindTencent, circuitFailures},
+		{"notices at a message centre", "知hello", configs.KindSMPP, circuitFailures},
 	} {
 		inOutage(t, tt.name, roundTrip, func(t *testing.T, r *pingRig) {
 			pass(0)
@@ -158,44 +154,53 @@ func TestWhichMessagesTheCautionHolds(t *testing.T) {
 				batch[i].Message.Expires = r.node.Now().Add(10 * time.Second).UnixMilli()
 			}
 		}
-		r.wantRisked(time.Second, r.commit(batch)[1:], 1)
+		r.wantRisked(time.Second, r.commit(batch)[1:], circuitFailures)
 	})
 }
 
-func TestFirstCallFails(t *testing.T) {
+func TestWhichAnswersEndTheCaution(t *testing.T) {
 	rejected := provider.Answer{Kind: store.OutcomeRejected, Ending: store.EndRejected, Err: "033"}
 	rejectedByAPI, errorOfAPI := rejected, lostCall
 	rejectedByAPI.RequestID, errorOfAPI.RequestID = "1", "1"
 	systemError := provider.Answer{Kind: store.OutcomeUncertain, Code: "isp.SYSTEM_ERROR", RequestID: "1"}
 	errorOfCentre := provider.Answer{Kind: store.OutcomeRetry, Said: "ESME_RSYSERR", Err: "021", Outage: true, Declined: true}
 	for _, tt := range []struct {
-		name    string
-		answer  provider.Answer
-		queries error
-		allBy   time.Duration // when the last call starts
+		name   string
+		answer provider.Answer
+		after  time.Duration
+		want   int
 	}{
-		{"one stray 503", errorOfAPI, nil, 3 * roundTrip},
-		{"one stray 503, without queries", errorOfAPI, errSilent, riskEvery + roundTrip},
-		{"an internal error with status 200", systemError, errSilent, riskEvery + roundTrip},
-		{"an internal error of a message centre", errorOfCentre, errSilent, 2 * roundTrip},
-		{"the API refuses the message", rejectedByAPI, errSilent, roundTrip},
-		{"our own client refuses the message", rejected, errSilent, 2 * roundTrip},
+		{"one stray 503", errorOfAPI, 0, circuitFailures - 1},
+		{"an uncertain answer with status 200", systemError, 0, circuitFailures},
+		{"an internal error of a message centre", errorOfCentre, 0, circuitFailures},
+		{"our own client refuses the message", rejected, 0, circuitFailures},
+		{"the API refuses the message", rejectedByAPI, trustFor, waitingCodes},
+		{"that answer is too old", rejectedByAPI, trustFor + time.Millisecond, circuitFailures},
 	} {
 		underNewLeader(t, tt.name, cautionPolicy, func(t *testing.T, r *pingRig) {
-			r.fail(tt.answer, callsTo("13900000000"))
+			r.fail(tt.answer, toBadPhone)
+			r.wantTried(tt.after, r.acceptTo("main", "码1234", badPhone), true)
 			r.callsTake(roundTrip)
-			r.queriesEnd(tt.queries, roundTrip)
 			codes := r.accept("main", "码1234", waitingCodes)
-			r.wantTried(tt.allBy-time.Millisecond, codes[waitingCodes-1], false)
-			r.wantRisked(time.Millisecond, codes[1:], waitingCodes-1)
+			r.wantRisked(roundTrip-time.Millisecond, codes, tt.want)
+			r.wantRisked(time.Millisecond, codes, waitingCodes)
 			r.wantOpen("a1", false)
 		})
 	}
-	inOutage(t, "it turns out to be executed", roundTrip, func(t *testing.T, r *pingRig) {
-		codes := r.accept("main", "码1234", waitingCodes)
+	inOutage(t, "a call turns out to be executed", roundTrip, func(t *testing.T, r *pingRig) {
+		first := r.acceptTo("main", "码1234", badPhone)
 		pass(atOnce)
-		r.apply(&store.Finish{Outcomes: []store.Outcome{{Attempt: r.status(codes[0]).Attempt, Kind: store.OutcomeAccepted, BizID: "1"}}})
-		r.wantRisked(time.Second, codes, waitingCodes)
+		r.apply(&store.Finish{Outcomes: []store.Outcome{{Attempt: r.status(first).Attempt, Kind: store.OutcomeAccepted, BizID: "1"}}})
+		r.wantRisked(0, r.accept("main", "码1234", waitingCodes), waitingCodes)
+	})
+}
+
+func TestCautionCountsTheCallsFromBeforeIt(t *testing.T) {
+	underNewLeader(t, "the API begins to hang", cautionPolicy, func(t *testing.T, r *pingRig) {
+		r.wantSent(atOnce, r.acceptTo("main", "码1234", 0))
+		r.callsTake(time.Minute)
+		r.wantRisked(trustFor, r.accept("main", "码1234", 3), 3)
+		r.wantRisked(time.Second, r.accept("main", "码1234", waitingCodes), circuitFailures-3)
 	})
 }
 
@@ -245,20 +250,8 @@ func TestAbandonedCallRisksNothing(t *testing.T) {
 		c := &call{route: r.route("a1"), risky: true}
 		r.routes.claim(c)
 		r.routes.abandon(c)
-		if k := r.stateOf("a1").caution; k.running != 0 || !k.next.IsZero() {
-			t.Errorf("caution = %+v, want no call and no wait", k)
+		if k := r.stateOf("a1").caution; k.running != 0 {
+			t.Errorf("caution = %+v, want no call", k)
 		}
 	})
-}
-
-func TestOlderCallDoesNotEndTheWaitAfterANewerOne(t *testing.T) {
-	older := &call{risky: true, planned: time.Now()}
-	newer := &call{risky: true, planned: older.planned.Add(riskEvery)}
-	var k caution
-	k.begin(older)
-	k.begin(newer)
-	k.end(older, false)
-	if want := newer.planned.Add(riskEvery); !k.next.Equal(want) {
-		t.Errorf("next risky call at %v, want %v", k.next, want)
-	}
 }

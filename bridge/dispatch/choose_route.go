@@ -16,12 +16,13 @@ type group struct {
 	refused  bool   // whether the provider refused the previous attempt to send these messages
 	held     bool   // whether they wait for the caution of a route
 	avoids   string // if held: the routes on which they have just failed, separated by blanks
+	move     move
 	abroad   bool
 	assigned *policy.Route // route chosen by a percentage split of the traffic, or nil
 }
 
 func (p *plannedMessage) group() group {
-	return group{RouteChoice: p.routes, refused: p.refused, held: p.held, avoids: p.avoids, abroad: p.abroad(), assigned: p.assigned}
+	return group{RouteChoice: p.routes, refused: p.refused, held: p.held, avoids: p.avoids, move: p.move, abroad: p.abroad(), assigned: p.assigned}
 }
 
 // phone returns the recipient's phone number in a form that is unique across countries.
@@ -33,7 +34,7 @@ func (p *plannedMessage) abroad() bool { return !provider.IsMainlandMobile(p.pho
 const (
 	rankClosed = iota
 	rankExempt // the message may bypass the route's tripped circuit breaker (see exemption)
-	rankFailed // the message has just failed on the route
+	rankFailed // the message has just failed on the route, or has left it
 	rankUnusable
 )
 
@@ -42,7 +43,7 @@ func (s *routeStates) rank(r *policy.Route, w group, failed []string) int {
 	switch x := s.get(r); {
 	case x.paused || !x.circuit.closed() && !x.circuit.exempt.covers(w):
 		return rankUnusable
-	case slices.Contains(failed, r.Name):
+	case slices.Contains(failed, r.Name) || listed(w.move.left, r):
 		return rankFailed
 	case !x.circuit.closed():
 		return rankExempt
@@ -144,7 +145,7 @@ func (s *routeStates) choose(p *plannedMessage, now time.Time) *policy.Route {
 		return nil
 	}
 	// The first try avoided the routes on which this message failed. If the other routes are
-	// all busy, allow the failed routes too.
+	// all busy, allow the failed routes too, unless they have given up the message.
 	return s.withMostCredit(p, nil, now)
 }
 

@@ -37,7 +37,8 @@ const (
 	// messages have failed.
 	exemptMainland
 	// exemptUnrefused exempts each message until the API has refused that message. Trying is
-	// safe, because a refused API call sends nothing.
+	// safe, because a refused API call sends nothing. It is also used if only the stricter count for
+	// messages with another way has opened the circuit.
 	exemptUnrefused
 )
 
@@ -92,7 +93,7 @@ func (c *circuit) tryHalfOpen(now time.Time) bool {
 }
 
 // trip opens the circuit and reports whether the state changed. Each trip doubles the open
-// period. Closing the circuit resets the period.
+// period. An accepted probe and closing the circuit reset the period.
 func (c *circuit) trip(now time.Time, why string) bool {
 	if c.state == circuitOpen {
 		return false

@@ -23,7 +23,7 @@ type unansweredCall struct {
 // noteUnanswered keeps the latest unanswered calls of a route. Older calls, and calls from before
 // a refusal or a failure to connect, say nothing about the route's present health.
 func (s *routeStates) noteUnanswered(c *call, id store.AttemptID, a *provider.Answer) {
-	if !a.Outage && !isRefusal(a) {
+	if !c.failed(a) && !isRefusal(a) {
 		return
 	}
 	s.mu.Lock()
@@ -68,6 +68,6 @@ func (s *routeStates) learnConfirmed(results *outcome.Outcomes) {
 		default:
 			x.circuit.until = now
 		}
-		x.outages, x.caution.answered = nil, true
+		x.outages, x.atLostProbe, x.caution.answeredAt = nil, nil, now
 	}
 }

@@ -22,6 +22,9 @@ type Options struct {
 	Outcomes   *outcome.Outcomes
 	Prefer     PreferFunc            // optional
 	Registerer prometheus.Registerer // nil = metrics are not registered
+
+	// Carrier names the carrier of a phone, for a message of the class. It is optional.
+	Carrier func(phone, class string) string
 }
 
 // A Dispatcher sends accepted messages when they are due. It is active only on the cluster's
@@ -32,6 +35,7 @@ type Dispatcher struct {
 	sender   provider.Sender
 	outcomes *outcome.Outcomes
 	prefer   PreferFunc
+	carrier  carrierFunc
 	metrics  *dispatchMetrics
 	paused   pauseall.State
 	turn     chan struct{}              // taken for a round or a Hold (capacity 1)
@@ -41,6 +45,7 @@ type Dispatcher struct {
 // NewDispatcher returns a Dispatcher that is idle until Lead is called.
 func NewDispatcher(o Options) *Dispatcher {
 	d := &Dispatcher{node: o.Node, policy: o.Policy, sender: o.Sender, outcomes: o.Outcomes, prefer: o.Prefer, metrics: newDispatchMetrics(o.Registerer, o.Node)}
+	d.carrier = o.Carrier
 	d.turn = make(chan struct{}, 1)
 	d.paused.Policy = o.Policy
 	if o.Registerer != nil {

@@ -22,22 +22,24 @@
 //	plan.go          defines the round's plan: the calls to make and the messages that can never be sent
 //	probe.go         plans one trial call (probe) for each route whose circuit breaker is half-open
 //	ping.go          keeps messages that cannot be resent from being probes until the API answers a query
+//	lost_probe.go    keeps such messages on another route after a lost probe
 //	fair_share.go    divides the calls among priority levels (lanes) and among accounts
 //	backlog.go       reads an account's due messages and skips messages whose routes are full
 //	choose_route.go  chooses a healthy route with free capacity, by priority and weight
-//	caution.go       risks few messages that cannot be resent until a route has answered this leader
+//	caution.go       risks few messages that cannot be resent unless a route has just answered
 //	percentages.go   gives a route a fixed percentage of the messages, or the share that package quality sets
 //	call.go          puts messages with the same template into one call
 //	newest.go        holds back or ends a message if a newer one to the same phone was tried (newest_only)
 //	budget.go        charges messages to their accounts, and delays them if the budget is spent
 //	commit.go        commits the Begin command, which checks the limits of routes and phone numbers
 //	send.go          makes the calls concurrently
+//	other_way.go     lets a route that accepts nothing give up the messages that have another way
 //	doubt.go         makes a refusal uncertain if an earlier call may have sent the message
 //	confirmed.go     counts an unanswered call as a success once a report or query confirms it
 //	feedback.go      uses the answer to update the circuit breaker (circuit.go) and rate (rate.go)
 //	reconnect.go     opens the circuit of a route that cannot connect, and probes it with connections
 //	refusal.go       decides whether refusals affect only some messages or the whole Alibaba Cloud account
-//	suspects.go      keeps the phones and templates that got an internal error from harming other messages
+//	suspects.go      keeps the phones, templates and carriers that got an internal error from harming other messages
 //	one_by_one.go    splits refused batches, and disables batches if the access key may not send them
 //	failover.go      schedules retries and moves failed messages to another route
 //	limits.go        fails messages that would expire before a limit resets, and postpones promotions at night
@@ -79,7 +81,7 @@
 //   - A call that gets no connection within 2 s opens the circuit at once. The route is then probed
 //     every 2 s without a message, and its messages wait for that instead of a backoff.
 //   - Circuits, rates and backlog cursors exist only in the leader's memory. A new leader
-//     starts without them, and with a caution for each route.
+//     starts without them.
 //
 // # Adding a provider
 //

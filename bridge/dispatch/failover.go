@@ -33,11 +33,11 @@ func (s *routeStates) planRetry(o *store.Outcome, c *call, a *provider.Answer, n
 // wins:
 //   - If the route has a problem and another route is healthy, there is no delay.
 //   - If Answer.After is set, it is the delay.
-//   - Otherwise the delay is an exponential backoff.
+//   - Otherwise the delay is an exponential backoff, which ends when the message may move.
 func (s *routeStates) retryAfter(c *call, a *provider.Answer) time.Duration {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if a.Account || a.Outage || a.ProviderOnly {
+	if a.Account || a.Outage || a.ProviderOnly || c.moves {
 		if s.moveToOtherRoute(c, a) {
 			return 0
 		}
@@ -47,28 +47,40 @@ func (s *routeStates) retryAfter(c *call, a *provider.Answer) time.Duration {
 	for i := range c.members {
 		tries = max(tries, int(c.members[i].Status.Tries))
 	}
-	return cmp.Or(a.After, backoff(tries))
+	delay := backoff(tries)
+	if c.patience > 0 {
+		delay = min(delay, c.patience+time.Millisecond) // A due time is rounded down.
+	}
+	return cmp.Or(a.After, delay)
+}
+
+// rejectionMoves reports whether the answer is a rejection after which the messages try another route.
+func (c *call) rejectionMoves(a *provider.Answer) bool {
+	return a.Kind == store.OutcomeRejected && (c.moves || a.ProviderOnly && c.hasOtherProvider())
 }
 
 // hasOtherProvider reports whether the call's first message has a route to another provider.
-// That route need not be healthy now.
+// That route need not be healthy now, but it must not have rejected the message.
 func (c *call) hasOtherProvider() bool {
 	for r := range c.members[0].routes.All() {
-		if r.Company() != c.route.Company() {
+		if r.Company() != c.route.Company() && !listed(c.members[0].move.rejectedBy, r) {
 			return true
 		}
 	}
 	return false
 }
 
-// forgetFailures clears the list of failed routes for each message in c.
+// forgetFailures clears the failed routes and the move of each message in c.
 func (s *routeStates) forgetFailures(c *call) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.forgetFailuresLocked(c)
+	for i := range c.members {
+		delete(s.moves, c.members[i].Number)
+	}
 }
 
-// forgetFailuresLocked is like forgetFailures, but the caller must hold s.mu.
+// forgetFailuresLocked clears only the failed routes. The caller must hold s.mu.
 func (s *routeStates) forgetFailuresLocked(c *call) {
 	for i := range c.members {
 		delete(s.failed, c.members[i].Number)

@@ -18,22 +18,23 @@ func (s *routeStates) learn(c *call, a *provider.Answer) {
 	}
 	defer x.standing.learn(c, a, &x.circuit) // after the circuit has changed
 	defer x.suspects.learn(c, a, &x.circuit)
-	x.caution.learn(c, a)
+	x.caution.learn(c, a, now)
+	s.countForProbes(x, c, a)
 	s.noteCall(&x.history, c, a, now)
 	s.learnBatchDenial(&x.batchDenial, c, a, now)
 	if a.Kind == store.OutcomeAccepted {
 		delete(x.singly, c.key.template)
 	}
 	// Throttling lowers the rate, unless the same message was already throttled on its previous
-	// attempt.
-	if a.Throttled && !c.repeats(a) {
+	// attempt. Once the route gives up its messages, a low rate would only delay their move.
+	if a.Throttled && !c.repeats(a) && !c.moves {
 		x.rate.halve(c.route.QPS, now)
 	}
 	switch {
 	case isRefusal(a):
 		s.learnRefusal(x, c, a, now)
 	case c.generation != x.circuit.generation:
-	case a.Outage:
+	case c.failed(a):
 		s.learnOutage(x, c, a, now)
 	case a.Throttled || a.Kind == store.OutcomeAccepted || a.Kind == store.OutcomeRejected:
 		s.learnSuccess(x, c, a, now)
@@ -47,6 +48,9 @@ func (s *routeStates) learn(c *call, a *provider.Answer) {
 // learnSuccess handles an answer that shows that the route works. The caller must hold s.mu.
 func (s *routeStates) learnSuccess(x *routeState, c *call, a *provider.Answer, now time.Time) {
 	x.outages, x.refusals = nil, nil
+	if c.probe && a.Kind == store.OutcomeAccepted {
+		x.circuit.openFor = 0 // Otherwise a partial outage would lead to ever longer periods.
+	}
 	switch {
 	// The circuit opened because the provider refused messages. An accepted message shows that
 	// the route works again.
@@ -60,13 +64,15 @@ func (s *routeStates) learnSuccess(x *routeState, c *call, a *provider.Answer, n
 
 // learnOutage handles an API call that got no usable answer. A failure to connect always counts
 // against the route's circuit breaker. A failure after the request was sent counts only once
-// per phone number, because one bad message could be the cause. The caller must hold s.mu.
+// per phone number, because one bad message could be the cause, unless the message has another
+// way. The caller must hold s.mu.
 func (s *routeStates) learnOutage(x *routeState, c *call, a *provider.Answer, now time.Time) {
 	p, written := &c.members[0], a.Kind != store.OutcomeRetry || isInternalError(a)
 	knownPhone := x.suspects.explain(c, a)
 	// Batches with different first phones can share the phone that makes them fail.
 	repeatsBatch := len(c.members) > 1 && knownPhone
-	counts := !repeatsBatch && x.outages.add(p.phone()) || !written
+	newPhone := a.Outage && !repeatsBatch && x.outages.add(p.phone())
+	counts := newPhone || !written || c.lost
 	closed := x.circuit.closed()
 	switch {
 	case c.probe && isInternalError(a):
@@ -81,6 +87,8 @@ func (s *routeStates) learnOutage(x *routeState, c *call, a *provider.Answer, no
 	case x.circuit.closed():
 	case !written, *exempt == exemptMainland && !p.abroad():
 		*exempt = exemptNone
+	case closed && !x.outages.full(): // That is too little evidence to stop the messages without another way.
+		*exempt = exemptUnrefused
 	case closed, *exempt == exemptUnrefused && x.outages.full():
 		*exempt = exemptMainland
 		if slices.ContainsFunc(x.outages, provider.IsMainlandMobile) {

@@ -45,6 +45,7 @@ type leadership struct {
 func newLeadership(d *Dispatcher) *leadership {
 	routes := newRouteStates(d.node, d.policy)
 	routes.monitor, _ = d.sender.(*liveness.Monitor)
+	routes.carrier = d.carrier
 	return &leadership{
 		node: d.node, current: d.policy, sender: d.sender, metrics: d.metrics, paused: &d.paused, turn: d.turn,
 		routes:   routes,

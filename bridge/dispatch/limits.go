@@ -97,8 +97,7 @@ func (l *leadership) endOverLimit(ctx context.Context, waiting []plannedMessage,
 //
 //   - The call hit a limit at the provider, and all its messages would expire before that limit
 //     resets. The retry becomes a rejection.
-//   - A rejection concerns only this provider, and the message has a route to another provider.
-//     The rejection becomes a retry.
+//   - A rejected message takes another route (see rejectionMoves). The rejection becomes a retry.
 //   - The provider rejected a promotional message at night, when promotions may be forbidden.
 //     The rejection becomes a retry in the morning.
 func (c *call) waitOrEnd(a *provider.Answer, now time.Time) {
@@ -110,7 +109,7 @@ func (c *call) waitOrEnd(a *provider.Answer, now time.Time) {
 			}
 		}
 		a.Kind, a.Ending = store.OutcomeRejected, a.LimitEnding
-	case a.Kind == store.OutcomeRejected && a.ProviderOnly && c.hasOtherProvider():
+	case c.rejectionMoves(a):
 		a.Kind, a.Ending = store.OutcomeRetry, 0
 	case a.Kind == store.OutcomeRejected && !c.route.TakesTexts():
 		for i := range c.members {

@@ -93,7 +93,9 @@ func (m *dispatchMetrics) answered(c *call, a *provider.Answer, now time.Time) {
 	for i := range c.members {
 		phones[i] = c.members[i].phone()
 	}
-	m.streaks.Called(c.route.Name, phones, a, now.Sub(c.planned))
+	counted := *a
+	counted.Outage = a.Outage || c.moves // A spare route must not hide the fault.
+	m.streaks.Called(c.route.Name, phones, &counted, now.Sub(c.planned))
 }
 
 // deferred updates the counter of postponed sends. An API call that hit the route's rate limit

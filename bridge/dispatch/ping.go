@@ -46,7 +46,7 @@ func (s *routeStates) claimPing(r *policy.Route) bool {
 	if s.monitor == nil || x.paused || now.Before(x.nextPing) {
 		return false
 	}
-	if !s.awaitsAnswer(r, x) && !s.cautionWantsPing(r, x, now) && !s.monitor.WantsCheck(r.Name) {
+	if !s.awaitsAnswer(r, x) && !s.monitor.WantsCheck(r.Name) {
 		return false
 	}
 	x.nextPing = now.Add(liveness.PingEvery)
@@ -69,6 +69,9 @@ func (s *routeStates) spares(dr *roundPlan, p *plannedMessage, r *policy.Route) 
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	x := s.get(r)
+	if s.staysAway(p, r) && s.risks(p, r, dr.now) {
+		return true
+	}
 	if !s.awaitsAnswer(r, x) {
 		return false
 	}

@@ -72,7 +72,8 @@ type plannedMessage struct {
 	refused   bool   // whether the provider refused the previous attempt
 	held      bool   // whether it waits for the caution of a route
 	avoids    string // see group
-	size      int    // number of segments; set when the call begins
+	move      move
+	size      int // number of segments; set when the call begins
 
 	cost      billing.Amount // amount charged to the account's budget
 	chargedAt time.Time

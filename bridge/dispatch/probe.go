@@ -72,13 +72,14 @@ func (pl *planner) probeCandidate(dr *roundPlan, r *policy.Route) (*plannedMessa
 			for j := range items {
 				p, _, ok := examine(pl.current, dr.policy, &items[j], dr.now)
 				if !ok || dr.seen[p.Number] || p.Status.AcceptedAt < pl.unchecked || pl.newest.holds(p.Number) ||
-					!p.routes.Includes(r.Name) || p.routes.MustWait(dr.now) || pl.routes.spares(dr, &p, r) {
+					!p.routes.Includes(r.Name) || p.routes.MustWait(dr.now) {
 					continue
 				}
-				p.from, p.refused = q, pl.routes.wasRefused(&p.Status)
+				p.from = q
+				pl.routes.recall(&p)
 				urgent := q.lane == store.ActionUrgent
 				switch k, rests := pl.routes.suspicionOf(&p, r); {
-				case rests:
+				case rests || pl.routes.spares(dr, &p, r):
 				case p.refused:
 					if retry == nil && pl.routes.mayProbe(&p, r) {
 						retry = &p

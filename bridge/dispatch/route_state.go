@@ -37,6 +37,7 @@ type routeState struct {
 	outages      failedPhones // recipients of API calls that got no usable answer
 	refusals     failedPhones // recipients of API calls that were refused with refusalCode
 	refusalCode  string
+	unaccepted   unaccepted
 	suspects     suspects
 	refusedUntil time.Time // earliest time for the next retry of a refused message
 	batchDenial  batchDenial
@@ -46,6 +47,9 @@ type routeState struct {
 	// The set "singly" holds the templates for which the provider has refused a batch call.
 	// Their messages are sent one by one until a call succeeds.
 	singly map[string]bool
+
+	tally       int            // see countForProbes
+	atLostProbe map[string]int // each route's tally when this route lost its last probe, or nil
 }
 
 // routeStates holds the state of all routes. It is shared by the dispatcher's loop and the
@@ -54,6 +58,7 @@ type routeStates struct {
 	node    *state.Node
 	current *policy.Current
 	monitor *liveness.Monitor // nil = no pings
+	carrier carrierFunc       // nil = all phones have one carrier
 	freed   chan struct{}     // signals a finished API call or a pending retry (capacity 1)
 
 	mu      sync.Mutex
@@ -61,6 +66,7 @@ type routeStates struct {
 	running int                       // API calls in flight on all routes, guarded by mu
 	batches map[batchKey]int          // API calls in flight per batchKey, guarded by mu
 	failed  map[store.Number][]string // routes on which each message has just failed, guarded by mu
+	moves   map[store.Number]move     // guarded by mu
 
 	refusalErrs map[string]bool // error codes of refused API calls, guarded by mu
 }
@@ -72,6 +78,7 @@ func newRouteStates(node *state.Node, current *policy.Current) *routeStates {
 		states:  make(map[string]*routeState),
 		batches: make(map[batchKey]int),
 		failed:  make(map[store.Number][]string),
+		moves:   make(map[store.Number]move),
 
 		refusalErrs: make(map[string]bool),
 	}
@@ -83,7 +90,7 @@ func (s *routeStates) get(r *policy.Route) *routeState {
 	if x == nil {
 		x = &routeState{circuit: circuit{since: s.node.Steady()}, singly: make(map[string]bool), faultsLogged: make(map[string]time.Time)}
 		x.suspects = newSuspects()
-		x.caution.since = x.circuit.since
+		x.suspects.carrier = s.carrier
 		s.states[r.Name] = x
 	}
 	return x
@@ -125,7 +132,7 @@ func (s *routeStates) startRound(pol *policy.Policy, paused *policy.Pauses) (c c
 		if x.circuit.tryHalfOpen(steady) {
 			s.logCircuit(r.Name, x)
 		}
-		s.startCaution(r, x, steady)
+		x.caution.startRound(&x.circuit, steady)
 		if (x.circuit.state != circuitOpen || x.circuit.exempt != exemptNone) && !x.paused {
 			c.room += x.room(r, now)
 		}
@@ -150,7 +157,7 @@ func (s *routeStates) dropRemoved(pol *policy.Policy) {
 }
 
 // untilRoom returns how long the dispatcher may sleep. A route can be waiting for its rate
-// limit, a retry delay, a ping, its caution or its circuit breaker. The sleep ends with the first of
+// limit, a retry delay, a ping or its circuit breaker. The sleep ends with the first of
 // these waits, or after state.IdleScanInterval at the latest.
 func (s *routeStates) untilRoom() time.Duration {
 	s.mu.Lock()
@@ -165,9 +172,6 @@ func (s *routeStates) untilRoom() time.Duration {
 			wait = min(wait, left)
 		}
 		if left := x.nextPing.Sub(steady); left > 0 {
-			wait = min(wait, left)
-		}
-		if left := x.caution.next.Sub(steady); left > 0 {
 			wait = min(wait, left)
 		}
 		if left := x.circuit.until.Sub(steady); (x.circuit.state == circuitOpen || x.circuit.suspectsRest) && left > 0 {
@@ -227,7 +231,7 @@ func (s *routeStates) abandon(c *call) {
 	s.mu.Lock()
 	x := s.states[c.route.Name]
 	x.circuit.skip(c)
-	x.caution.end(c, false)
+	x.caution.end(c)
 	s.mu.Unlock()
 	s.release(c)
 }

@@ -21,6 +21,7 @@ const firstQuery = 5 * time.Second
 func (l *leadership) send(ctx context.Context, c *call, a store.BegunAttempt, before time.Time) {
 	defer l.calls.Done()
 	answer := l.sender.Send(ctx, c.request(a.OutID, before))
+	l.judge(c, &answer)
 	remembered := l.doubt(c, &answer)
 	alone := len(c.members) > 1 && !answer.Whole && answer.Kind != store.OutcomeAccepted && !c.opensImmediately(&answer)
 	if alone {
@@ -65,8 +66,10 @@ func (l *leadership) logAnswer(ctx context.Context, c *call, id store.AttemptID,
 		return
 	}
 	level := slog.LevelInfo
-	// Log retries at level Debug, so that an outage does not flood the log.
-	if a.Kind == store.OutcomeRetry {
+	// Log retries at level Debug, so that an outage does not flood the log. No metric has an unknown
+	// code, so each message logs it once.
+	newUnknownCode := a.Code == "other" && a.Said != "" && !c.repeats(a)
+	if a.Kind == store.OutcomeRetry && !newUnknownCode {
 		level = slog.LevelDebug
 	}
 	recorded := *a
@@ -78,11 +81,12 @@ func (l *leadership) logAnswer(ctx context.Context, c *call, id store.AttemptID,
 // outcome converts the provider's answer to a store.Outcome. It also sets the time of the next
 // retry or status query.
 func (l *leadership) outcome(c *call, id store.AttemptID, a *provider.Answer) store.Outcome {
-	now := l.node.Now()
+	now, rejected := l.node.Now(), c.rejectionMoves(a)
 	c.waitOrEnd(a, now)
 	o := a.Outcome(id)
 	if a.Kind == store.OutcomeRetry {
 		l.routes.planRetry(&o, c, a, now)
+		l.routes.noteMoves(c, rejected)
 		if a.Reconnector != nil { // the route's circuit holds the messages until there is a connection
 			o.DueAt = now.UnixMilli()
 		}

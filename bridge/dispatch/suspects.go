@@ -18,10 +18,21 @@ const maxSuspects = 10_000
 type suspects struct {
 	// A phone stays until a call to it is accepted. Its value is 0 if it has failed only in batches.
 	phones map[string]uint64
-	// A template stays until a call with it is accepted, or any call with a closed circuit.
+	// A template at one carrier stays until such a call is accepted, or any call with a closed circuit.
 	templates map[string]uint64
 	failures  uint64
 	accepted  uint64 // the value of failures at the last accepted call
+	carrier   carrierFunc
+}
+
+type carrierFunc func(phone, class string) string
+
+// templateOf returns the key of p in k.templates. All codes share a template, but often only one carrier fails.
+func (k *suspects) templateOf(p *plannedMessage) string {
+	if k.carrier == nil {
+		return p.template.Code
+	}
+	return p.template.Code + " " + k.carrier(p.phone(), p.template.Class)
 }
 
 func newSuspects() suspects {
@@ -55,17 +66,19 @@ func (k *suspects) learn(c *call, a *provider.Answer, breaker *circuit) {
 	switch {
 	case a.Kind == store.OutcomeAccepted && len(k.phones)+len(k.templates) > 0:
 		k.accepted = k.failures
-		delete(k.templates, c.key.template)
 		if breaker.closed() {
 			clear(k.templates)
 		}
 		for i := range c.members {
+			delete(k.templates, k.templateOf(&c.members[i]))
 			delete(k.phones, c.members[i].phone())
 		}
 	case isInternalError(a):
 		k.failures++
 		if !k.explain(c, a) {
-			k.templates[c.key.template] = k.failures
+			for i := range c.members {
+				k.templates[k.templateOf(&c.members[i])] = k.failures
+			}
 		}
 		if len(k.phones)+len(c.members) > maxSuspects {
 			clear(k.phones)
@@ -96,7 +109,7 @@ func (s *routeStates) suspicionOf(p *plannedMessage, r *policy.Route) (k suspici
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	x, now := s.get(r), s.node.Steady()
-	k = suspicion{x.suspects.phones[p.phone()], x.suspects.templates[p.template.Code]}
+	k = suspicion{x.suspects.phones[p.phone()], x.suspects.templates[x.suspects.templateOf(p)]}
 	if x.circuit.rests(now) {
 		return k, k.phone != 0 || k.template > x.suspects.accepted || s.hasUsableRoute(p)
 	}

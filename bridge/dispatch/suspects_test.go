@@ -44,7 +44,7 @@ func (r *pingRig) acceptBatch(phones ...int) []store.Number {
 	return r.commit(messages)
 }
 
-func TestWhichCodesOpenTheCircuit(t *testing.T) {
+func TestWhichCodesOpenAnOnlyCircuit(t *testing.T) {
 	for _, tt := range []struct {
 		code, class string
 		opens       bool
@@ -64,9 +64,9 @@ func TestWhichCodesOpenTheCircuit(t *testing.T) {
 		answer := apiAnswerWith(t, map[string]aliyun.Outcome{tt.code: {Class: tt.class}}, tt.code, http.StatusOK, 1)
 		inPingRig(t, tt.code+" "+tt.class, func(t *testing.T, r *pingRig) {
 			r.fail(answer, onRoute("a1"))
-			r.acceptSpaced("any", "码hello", 1, circuitFailures-1)
+			r.acceptSpaced("main", "码hello", 1, circuitFailures-1)
 			r.wantOpen("a1", false)
-			r.acceptSpaced("any", "码hello", 10, 1)
+			r.acceptSpaced("main", "码hello", 10, 1)
 			r.wantOpen("a1", tt.opens)
 		})
 	}
@@ -290,5 +290,18 @@ func TestAcceptedCallEndsTheSuspicion(t *testing.T) {
 		if r.status(batch[0]).Attempt != r.status(batch[1]).Attempt {
 			t.Error("the phone's message has joined no batch")
 		}
+	})
+}
+
+func TestAcceptedProbeResetsTheOpenPeriod(t *testing.T) {
+	inPingRig(t, "after a long outage", func(t *testing.T, r *pingRig) {
+		r.beginOutage()
+		for i := range 5 {
+			r.wantTried(maxOpenPeriod+time.Second, r.acceptTo("main", "知hello", 10+i), true)
+		}
+		r.fail(lostCall, toBadPhone)
+		r.wantSent(time.Second, r.acceptTo("main", "知hello", 1))
+		r.wantTried(atOnce, r.acceptTo("main", "知hello", badPhone), true)
+		r.wantSent(firstOpenPeriod, r.acceptTo("main", "知hello", 2))
 	})
 }

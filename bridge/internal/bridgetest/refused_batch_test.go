@@ -193,7 +193,7 @@ func TestRefusedBatchWaitsForAReference(t *testing.T) {
 func TestRefusedBatchFollowsItsClass(t *testing.T) {
 	for class, want := range map[string]struct{ first, sent, rejected int }{
 		", wait_after_refusal: true": {0, 19, 1},
-		", on_uncertain: report":     {1, 1, 0}, // A new leader sends the first such message alone.
+		", on_uncertain: report":     {5, 5, 0}, // The caution sends the first five such messages alone.
 	} {
 		batchRefusal{messages: 20, class: class}.play(t, func(r *rig, check func(int, int)) {
 			pass(time.Second)

@@ -102,12 +102,6 @@ func (m *Monitor) Down(route string, since time.Time) bool {
 	return h.failing && !h.blocked && !h.answers(since)
 }
 
-// Answers reports whether a route's API has been answering queries since the given time.
-func (m *Monitor) Answers(route string, since time.Time) bool {
-	h := m.of(route)
-	return h.answers(since)
-}
-
 // WantsCheck reports whether a route needs a ping, although it sends.
 func (m *Monitor) WantsCheck(route string) bool { return m.of(route).pingsLeft > 0 }
 

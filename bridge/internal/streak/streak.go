@@ -103,7 +103,7 @@ func In(reg prometheus.Registerer, node *state.Node) *Counts {
 			"(invalid, overload), and the cluster's failed phones without the recipients' own errors (message). Absent after 15 minutes."),
 		failedPhones: labelled("route_failed_phones", "Different phones in this node's retried or uncertain calls of the last 5 minutes, "+
 			"up to 100. A call has one phone. Absent after 15 minutes.", "route"),
-		failedCalls: labelled("route_failed_calls", "Throttled calls and calls without a usable answer since the last one that the API accepted or rejected, "+
+		failedCalls: labelled("route_failed_calls", "Throttled calls, calls whose messages the route gave up, and calls without a usable answer since the last one that the API accepted or rejected, "+
 			"and the status queries without an answer since then, up to 100. Absent after 10 minutes. Leader only.", "route"),
 		unreported: labelled("unreported_phones", "Different phones that this node sent to over 15 minutes ago, with no report for any message since, "+
 			"up to 100. It is 0 after 30 minutes without a call."),

@@ -2,8 +2,8 @@ package simulation
 
 import "slices"
 
-// This file has the rules of "A new leader starts carefully" in bridge/dispatch/README.md.
-const riskEvery = 2 * sec
+// This file has the rules of "Bursts" in bridge/dispatch/README.md.
+const trustFor = sec
 
 // callsIn returns the calls of a term on a route. The monitoring sees the term's beginning late.
 func (j *judge) callsIn(t *term, route string) []*call {
@@ -11,21 +11,25 @@ func (j *judge) callsIn(t *term, route string) []*call {
 	return filter(j.calls, func(c *call) bool { return c.node == t.node && c.route == route && led.contains(at(c.at)) })
 }
 
-// findCautions returns the periods in which a leader's first calls on the route can have held others back.
+// findCautions returns the periods in which a leader's calls on the route can have held others back:
+// its failures and calls in flight can have been five, and it need not have had a recent answer.
 func (j *judge) findCautions(route string) (list spans) {
 	for _, t := range j.terms {
-		var waits spans
-		answered := t.to
-		for _, c := range j.callsIn(t, route) {
-			if c.at < answered {
-				waits = append(waits, span{c.at - commitWithin, max(c.ended, c.at+riskEvery)})
+		calls := j.callsIn(t, route)
+		var full, trusted spans
+		for _, c := range calls {
+			if c.answer == answerOK && !j.mayLoseAnswer(c) {
+				trusted = append(trusted, span{c.ended, c.ended + trustFor})
 			}
-			if c.answer == answerOK {
-				answered = min(answered, c.ended)
+			inFlight := span{c.at - commitWithin, c.ended}
+			counts := func(o *call) bool {
+				return o.at-commitWithin <= c.ended && (o.ended >= inFlight.from || o.fails() || j.mayLoseAnswer(o))
+			}
+			if count(calls, counts) >= circuitFailures {
+				full = append(full, inFlight)
 			}
 		}
-		waits.endAt(answered)
-		list = append(list, waits...)
+		list = append(list, full.intersect(trusted.gaps(span{0, t.to}))...)
 	}
 	return list
 }

@@ -1,0 +1,176 @@
+package dispatch
+
+import (
+	"errors"
+	"slices"
+	"strings"
+	"time"
+
+	"smppbridge/bridge/internal/fault"
+	"smppbridge/bridge/policy"
+	"smppbridge/bridge/provider"
+	"smppbridge/configs"
+	"smppbridge/store"
+)
+
+// A route that accepts nothing gives up the messages that have another way. README.md has the rules.
+const (
+	giveUpAfter = 10 * time.Second // of retries without an accepted call
+	// maxMoves bounds the memory for messages that have ended without a further call. A message
+	// that is forgotten tries its main route once more.
+	maxMoves = 100_000
+)
+
+// The type "unaccepted" holds the calls since a route's last acceptance that surely sent nothing.
+type unaccepted struct {
+	rejected   failedPhones
+	firstRetry time.Time
+}
+
+// A move holds the routes that a waiting message has left. The names are separated by blanks.
+type move struct {
+	rejectedBy string
+	left       string // these routes, and until the next call those that kept retrying the message
+}
+
+func listed(names string, r *policy.Route) bool {
+	return names != "" && slices.Contains(strings.Fields(names), r.Name)
+}
+
+// A verdict says what the other ways of a call's messages change about its answer.
+type verdict struct {
+	lost     bool          // the call is uncertain, and counts as a failure whatever its code or phone
+	mayMove  bool          // the call sent nothing, and the route may be at fault
+	moves    bool          // the route gives up the messages
+	patience time.Duration // if positive: the time until it does
+}
+
+// failed reports whether the answer is a failure for the route's circuit.
+func (c *call) failed(a *provider.Answer) bool { return a.Outage || c.lost }
+
+// judge sets the verdict of a call. It needs the provider's own answer: a refusal that we doubt
+// shows that the route works.
+func (l *leadership) judge(c *call, a *provider.Answer) {
+	c.mayMove = routeMayBeAtFault(a) && !l.isPromotion(c) && !l.wasInPartlySentBatch(c, a)
+	s := l.routes
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	x, p := s.states[c.route.Name], &c.members[0]
+	switch {
+	case a.Kind == store.OutcomeAccepted:
+		x.unaccepted = unaccepted{}
+	case a.Kind == store.OutcomeUncertain:
+		c.lost = s.hasOtherWay(c, nil)
+	case !c.mayMove:
+	case len(c.members) > 1 && !a.Whole:
+		// The members wait for queries. Spare the next ones that wait.
+		if s.hasOtherWay(c, nil) {
+			x.singly[c.key.template] = true
+		}
+	case a.Kind == store.OutcomeRejected:
+		for i := range c.members {
+			x.unaccepted.rejected.add(c.members[i].phone())
+		}
+		// Only a move leaves a waiting message with the err of a rejection.
+		moveWasForgotten := c.repeats(a) && p.move == move{}
+		c.moves = (x.unaccepted.rejected.full() || moveWasForgotten) && s.hasOtherWay(c, nil)
+	default:
+		s.judgeRetry(x, c)
+	}
+}
+
+// judgeRetry moves no message back to a route on which it has just failed. The caller must hold s.mu.
+func (s *routeStates) judgeRetry(x *routeState, c *call) {
+	now := s.node.Steady()
+	if x.unaccepted.firstRetry.IsZero() {
+		x.unaccepted.firstRetry = now
+	}
+	if s.hasOtherWay(c, s.failed[c.members[0].Number]) {
+		c.patience = giveUpAfter - now.Sub(x.unaccepted.firstRetry)
+		c.moves = c.patience <= 0
+	}
+}
+
+// routeMayBeAtFault reports whether a call surely sent nothing, and not for its message's own sake.
+// It leaves out outages and errors of the account, after which messages move at once.
+func routeMayBeAtFault(a *provider.Answer) bool {
+	switch {
+	case errors.Is(a.Cause, fault.ErrStays):
+		return false
+	case a.Kind == store.OutcomeRejected:
+		return fault.MayConcernRoute(a.Err)
+	}
+	return a.Kind == store.OutcomeRetry && a.LimitEnding == 0 && !a.Outage && !a.Account
+}
+
+// isPromotion reports whether the call's messages advertise. Any refusal of theirs may be an opt-out.
+func (l *leadership) isPromotion(c *call) bool {
+	t := c.members[0].template
+	return t.Class == configs.ClassPromotion || l.current.Load().Doc.IsPromotion(&t.Template)
+}
+
+// wasInPartlySentBatch reports whether the provider rejects a message after it has sent others of its batch.
+func (l *leadership) wasInPartlySentBatch(c *call, a *provider.Answer) bool {
+	st := &c.members[0].Status
+	if a.Kind != store.OutcomeRejected || !st.Alone {
+		return false
+	}
+	batch, err := l.node.Store.Attempt(st.Attempt)
+	if err != nil {
+		return false
+	}
+	for _, m := range batch.Members {
+		if l.recorder.results.Executed(batch.ID, m.Number) {
+			return true
+		}
+	}
+	return false
+}
+
+// hasOtherWay reports whether the call's messages have a further route that is usable, and has not
+// rejected them. The caller must hold s.mu.
+func (s *routeStates) hasOtherWay(c *call, except []string) bool {
+	p := &c.members[0] // The members are of one group.
+	for r := range p.routes.All() {
+		isOther := r.Name != c.route.Name && !slices.Contains(except, r.Name)
+		if isOther && s.get(r).usable() && !listed(p.move.rejectedBy, r) {
+			return true
+		}
+	}
+	return false
+}
+
+// noteMoves remembers the routes that the messages of a retried call have left.
+func (s *routeStates) noteMoves(c *call, rejected bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if len(s.moves) >= maxMoves {
+		clear(s.moves)
+	}
+	for i := range c.members {
+		p := &c.members[i]
+		m := move{rejectedBy: p.move.rejectedBy}
+		if rejected && !listed(m.rejectedBy, c.route) {
+			m.rejectedBy += " " + c.route.Name
+		}
+		if m.left = m.rejectedBy; c.moves {
+			m.left += " " + strings.Join(s.failed[p.Number], " ")
+		}
+		if m == (move{}) {
+			delete(s.moves, p.Number)
+		} else {
+			s.moves[p.Number] = m
+		}
+	}
+}
+
+// recall tells p what this leader knows of its earlier calls.
+func (s *routeStates) recall(p *plannedMessage) {
+	if p.Status.Attempt == 0 {
+		return
+	}
+	p.refused = s.wasRefused(&p.Status)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	p.move = s.moves[p.Number]
+}

@@ -1,0 +1,201 @@
+package dispatch
+
+import (
+	"fmt"
+	"net/http"
+	"strings"
+	"testing"
+	"time"
+
+	"smppbridge/bridge/aliyun"
+	"smppbridge/bridge/policy"
+	"smppbridge/bridge/provider"
+	"smppbridge/store"
+)
+
+var (
+	badSignature = provider.Answer{Kind: store.OutcomeRejected, Ending: store.EndRejected, Err: "032", RequestID: "1", Whole: true}
+	queueFull    = provider.Answer{Kind: store.OutcomeRetry, Throttled: true, Err: "096", RequestID: "1", Whole: true}
+	unknownCode  = provider.Answer{Kind: store.OutcomeUncertain, Said: "isp.UNHEARD", RequestID: "1", Whole: true}
+)
+
+// sparePolicy adds two kinds of promotions.
+var sparePolicy = strings.Replace(pingPolicy, "templates:\n", `templates:
+  - {code: SMS_8, class: promotion, numbers: international, text: "促${content}", phone_limit: false}
+  - {code: SMS_9, class: single, text: "销${content}，拒收请回复R", phone_limit: false}
+`, 1)
+
+// whileA1Answers runs f while route a1 gives each call that answer.
+func whileA1Answers(t *testing.T, name string, a provider.Answer, f func(*testing.T, *pingRig)) {
+	t.Helper()
+	underNewLeader(t, name, sparePolicy, func(t *testing.T, r *pingRig) {
+		pass(2 * time.Hour) // 10:00 in China
+		r.fail(a, onRoute("a1"))
+		f(t, r)
+	})
+}
+
+func (r *pingRig) wantState(after time.Duration, want store.State, numbers ...store.Number) {
+	r.t.Helper()
+	pass(after)
+	for _, n := range numbers {
+		if got := r.status(n).State; got != want {
+			r.t.Fatalf("after %v: state of message %s = %v, want %v", after, n, got, want)
+		}
+	}
+}
+
+func TestWhichRejectionsMove(t *testing.T) {
+	for name, last := range map[string]func(*pingRig) store.Number{
+		"the same phone again": func(r *pingRig) store.Number { return r.acceptTo("any", "码1", 1) },
+		"no other route":       func(r *pingRig) store.Number { return r.acceptTo("main", "码1", 9) },
+		"an advertisement":     func(r *pingRig) store.Number { return r.acceptTo("any", "销1，拒收请回复R", 9) },
+		"the class promotion": func(r *pingRig) store.Number {
+			abroad := r.submission("any", "知1", 9)
+			abroad.Message.TemplateCode, abroad.Message.Class, abroad.Message.Phone = "SMS_8", "promotion", "85261234567"
+			return r.commit([]store.Submission{abroad})[0]
+		},
+		"one route is paused, and one is open": func(r *pingRig) store.Number {
+			r.pause(policy.PauseRoute, "a2")
+			r.trip("b1")
+			return r.acceptTo("any", "码1", 9)
+		},
+		"an acceptance between": func(r *pingRig) store.Number {
+			r.fail(badSignature, func(c provider.Call) bool { return c.Route == "a1" && toBadPhone(c) })
+			r.wantSent(atOnce, r.acceptTo("any", "码1", 9))
+			return r.acceptTo("any", "码1", badPhone)
+		},
+	} {
+		whileA1Answers(t, name, badSignature, func(t *testing.T, r *pingRig) {
+			r.wantState(0, store.StateFinal, r.acceptSpaced("any", "码1", 1, circuitFailures-1)...)
+			n := last(r)
+			r.wantState(atOnce, store.StateFinal, n)
+			if st := r.status(n); st.Err != badSignature.Err || st.Tries != 1 {
+				t.Errorf("err %s after %d calls, want the first call's", st.Err, st.Tries)
+			}
+		})
+	}
+}
+
+func TestMovedMessagesWaitForABusySpare(t *testing.T) {
+	for name, answer := range map[string]provider.Answer{"rejected": badSignature, "throttled": queueFull} {
+		whileA1Answers(t, name, answer, func(t *testing.T, r *pingRig) {
+			r.acceptSpaced("any", "码1", 1000, circuitFailures)
+			pass(2 * giveUpAfter)
+			r.setRunning("a2", 4)
+			codes := r.accept("any", "码1", 200)
+			pass(time.Minute)
+			r.setRunning("a2", 0)
+			r.wantSent(2*time.Second, codes...)
+			r.wantOpen("a1", false)
+			if tries := r.status(codes[0]).Tries; tries != 2 || len(r.routes.moves) > 0 {
+				t.Errorf("%d calls and %d remembered moves, want 2 and 0", tries, len(r.routes.moves))
+			}
+		})
+	}
+}
+
+func TestMemberOfAPartlySentBatchStays(t *testing.T) {
+	for partly, want := range map[bool]store.State{true: store.StateFinal, false: store.StateSent} {
+		whileA1Answers(t, fmt.Sprint("partly sent: ", partly), badSignature, func(t *testing.T, r *pingRig) {
+			r.acceptSpaced("any", "码1", 10, circuitFailures)
+			ofOneMember := badSignature
+			ofOneMember.Whole = false
+			r.fail(ofOneMember, onRoute("a1"))
+			batch := r.accept("any", "批1", 2)
+			r.wantState(atOnce, store.StateUncertain, batch...)
+			r.wantSent(atOnce, r.accept("any", "批1", 2)...) // They go one by one.
+			id := r.status(batch[0]).Attempt
+			if partly {
+				r.apply(&store.Report{Reports: []store.DeliveryReport{{Number: batch[0], Attempt: id, BizID: "1", Phone: "13900000000", Ending: store.EndDelivered}}})
+			}
+			r.apply(&store.Found{Items: []store.FoundItem{{Number: batch[1], Revision: r.status(batch[1]).Revision, Retry: true}}})
+			r.wantState(3*time.Second, want, batch[1])
+		})
+	}
+}
+
+func TestRetriesMoveAfterTenSeconds(t *testing.T) {
+	whileA1Answers(t, "and later messages at once, at the full rate", queueFull, func(t *testing.T, r *pingRig) {
+		first := r.acceptTo("any", "码1", 1)
+		r.wantState(giveUpAfter-time.Millisecond, store.StateRetry, first)
+		r.wantSent(atOnce, first)
+		r.wantSent(0, r.acceptSpaced("any", "码1", 2, 20)...)
+		if rate := r.stateOf("a1").rate.now(1000, r.node.Steady()); rate != 1000 {
+			t.Errorf("rate = %v, want 1000", rate)
+		}
+	})
+	whileA1Answers(t, "not while others are accepted", queueFull, func(t *testing.T, r *pingRig) {
+		r.fail(queueFull, func(c provider.Call) bool { return c.Route == "a1" && toBadPhone(c) })
+		throttled := r.acceptTo("any", "码1", badPhone)
+		for i := range 10 {
+			r.wantSent(giveUpAfter/2, r.acceptTo("any", "码1", i))
+		}
+		r.wantState(0, store.StateRetry, throttled)
+	})
+	whileA1Answers(t, "with a backoff if all routes throttle", queueFull, func(t *testing.T, r *pingRig) {
+		r.fail(queueFull, allCalls)
+		r.wantState(2*time.Minute, store.StateRetry, r.acceptTo("any", "码1", 1))
+		r.wantFailedAtMost(30)
+	})
+	for _, code := range []string{"isv.BLACK_KEY_CONTROL_LIMIT", "isv.BUSINESS_LIMIT_CONTROL.hour"} {
+		answer := apiAnswerWith(t, map[string]aliyun.Outcome{code: {Class: "retry"}}, code, http.StatusOK, 1)
+		whileA1Answers(t, "not after "+code, answer, func(t *testing.T, r *pingRig) {
+			r.wantState(time.Minute, store.StateRetry, r.acceptTo("any", "码1", 1))
+		})
+	}
+}
+
+func TestUncertainCallsBesideASpare(t *testing.T) {
+	for name, answer := range map[string]provider.Answer{"no answer": lostCall, "an unknown code": unknownCode} {
+		whileA1Answers(t, name, answer, func(t *testing.T, r *pingRig) {
+			r.fail(answer, func(c provider.Call) bool { return c.Route == "a1" && toBadPhone(c) })
+			for range circuitFailures {
+				r.wantState(atOnce, store.StateUncertain, r.acceptTo("any", "码1", badPhone))
+			}
+			r.wantSent(atOnce, r.acceptTo("any", "码1", badPhone))
+			r.wantSent(atOnce, r.acceptTo("main", "码1", 1)) // It has no other way.
+		})
+	}
+	badNumber := provider.Answer{Kind: store.OutcomeRejected, Ending: store.EndRejected, Err: "033"}
+	whileA1Answers(t, "refused batches are no failures", badNumber, func(t *testing.T, r *pingRig) {
+		r.wantState(time.Second, store.StateUncertain, r.accept("any", "批1", 100)...)
+		r.wantOpen("a1", false)
+	})
+}
+
+func TestCodesStayAwayAfterALostProbe(t *testing.T) {
+	for name, tt := range map[string]struct {
+		then   func(*pingRig)
+		text   string
+		probes bool
+	}{
+		"19 messages":        {func(r *pingRig) { r.acceptSpaced("any", "码1", 100, messagesPerProbe-1) }, "码1", false},
+		"20 messages":        {func(r *pingRig) { r.acceptSpaced("any", "码1", 100, messagesPerProbe) }, "码1", true},
+		"it can be resent":   {func(*pingRig) {}, "知1", true},
+		"the spares are off": {func(r *pingRig) { r.pause(policy.PauseRoute, "a2"); r.pause(policy.PauseRoute, "b1") }, "码1", true},
+		"the spare fails": {func(r *pingRig) {
+			r.fail(lostCall, allCalls)
+			r.acceptSpaced("any", "码1", 100, 1)
+		}, "码1", true},
+		"a later probe is accepted": {func(r *pingRig) {
+			r.endOutage()
+			pass(maxOpenPeriod)
+			r.acceptSpaced("any", "知1", 100, 1)
+		}, "码1", true},
+	} {
+		whileA1Answers(t, name, lostCall, func(t *testing.T, r *pingRig) {
+			r.acceptSpaced("any", "码1", 1, circuitFailures)
+			pass(time.Minute)
+			r.wantState(atOnce, store.StateUncertain, r.acceptTo("any", "码1", 9))
+			tt.then(r)
+			r.fail(lostCall, onRoute("a1"))
+			pass(10 * time.Minute)
+			want := store.StateSent
+			if tt.probes {
+				want = store.StateUncertain
+			}
+			r.wantState(atOnce, want, r.acceptTo("any", tt.text, 10))
+		})
+	}
+}
