@@ -2,6 +2,9 @@ module smppbridge
 
 go 1.26.0
 
+// The tools that make installs with npm contain Go packages.
+ignore ./bin
+
 require (
 	github.com/KimMachineGun/automemlimit v1.0.2
 	github.com/alexedwards/argon2id v1.0.0
