@@ -1,6 +1,7 @@
 package dispatch
 
 import (
+	"slices"
 	"time"
 
 	"smppbridge/bridge/policy"
@@ -61,6 +62,12 @@ func (k *caution) learn(c *call, a *provider.Answer, now time.Time) {
 // risks reports whether a call with p would be a risky call of route r.
 func (s *routeStates) risks(p *plannedMessage, r *policy.Route, now time.Time) bool {
 	return s.monitor != nil && !s.canBeResent(p, r, now)
+}
+
+// cannotOpen reports whether the circuit has already counted the phone of a call, and would ignore its
+// failure. The caution ignores it too, or one phone could hold up all others. The caller must hold s.mu.
+func (s *routeStates) cannotOpen(x *routeState, c *call) bool {
+	return len(x.outages) > 0 && slices.Contains(x.outages, c.members[0].phone()) && !s.hasOtherWay(c, nil)
 }
 
 // risksAlone reports whether the caution of route r keeps p out of batches.

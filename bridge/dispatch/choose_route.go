@@ -43,7 +43,9 @@ func (s *routeStates) rank(r *policy.Route, w group, failed []string) int {
 	switch x := s.get(r); {
 	case x.paused || !x.circuit.closed() && !x.circuit.exempt.covers(w):
 		return rankUnusable
-	case slices.Contains(failed, r.Name) || listed(w.move.left, r):
+	case slices.Contains(failed, r.Name) || listed(w.move.rejectedBy, r):
+		return rankFailed
+	case listed(w.move.left, r) && x.unaccepted.givesUp(s.node.Steady()):
 		return rankFailed
 	case !x.circuit.closed():
 		return rankExempt

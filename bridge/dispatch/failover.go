@@ -95,7 +95,7 @@ func (s *routeStates) moveToOtherRoute(c *call, a *provider.Answer) bool {
 		before := s.failed[c.members[i].Number]
 		// The message may have failed on this route twice. That happens when the other routes
 		// are full.
-		if slices.Contains(before, c.route.Name) {
+		if slices.Contains(before, c.route.Name) && !c.moves {
 			return false
 		}
 		failed := slices.Concat(before, affectedRoutes)
@@ -116,7 +116,9 @@ func (s *routeStates) moveToOtherRoute(c *call, a *provider.Answer) bool {
 	}
 	for i := range c.members {
 		n := c.members[i].Number
-		s.failed[n] = append(s.failed[n], affectedRoutes...)
+		failed := slices.Concat(s.failed[n], affectedRoutes)
+		slices.Sort(failed)
+		s.failed[n] = slices.Compact(failed)
 	}
 	return true
 }

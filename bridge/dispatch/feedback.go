@@ -27,7 +27,7 @@ func (s *routeStates) learn(c *call, a *provider.Answer) {
 	}
 	// Throttling lowers the rate, unless the same message was already throttled on its previous
 	// attempt. Once the route gives up its messages, a low rate would only delay their move.
-	if a.Throttled && !c.repeats(a) && !c.moves {
+	if a.Throttled && !c.repeats(a) && !x.unaccepted.givesUp(now) {
 		x.rate.halve(c.route.QPS, now)
 	}
 	switch {
@@ -87,7 +87,7 @@ func (s *routeStates) learnOutage(x *routeState, c *call, a *provider.Answer, no
 	case x.circuit.closed():
 	case !written, *exempt == exemptMainland && !p.abroad():
 		*exempt = exemptNone
-	case closed && !x.outages.full(): // That is too little evidence to stop the messages without another way.
+	case closed && c.lost && !x.outages.full(): // That is too little evidence to stop the messages without another way.
 		*exempt = exemptUnrefused
 	case closed, *exempt == exemptUnrefused && x.outages.full():
 		*exempt = exemptMainland

@@ -13,12 +13,13 @@ const messagesPerProbe = 20
 // countForProbes counts a call towards the next probes of other routes. If the call is a lost probe,
 // the count for its own route begins anew. The caller must hold s.mu.
 func (s *routeStates) countForProbes(x *routeState, c *call, a *provider.Answer) {
-	if a.Kind == store.OutcomeAccepted {
-		x.tally += len(c.members)
+	x.tally += len(c.members)
+	switch {
+	case a.Kind == store.OutcomeAccepted:
 		x.atLostProbe = nil
-		return
+	case a.Kind == store.OutcomeUncertain || a.Outage || isRefusal(a) || c.mayMove:
+		x.tally += messagesPerProbe // This route may be no better. A bad number says nothing about that.
 	}
-	x.tally += messagesPerProbe // This route may be no better.
 	if c.probe && a.Kind == store.OutcomeUncertain {
 		x.atLostProbe = make(map[string]int, len(s.states))
 		for name, other := range s.states {

@@ -1,6 +1,7 @@
 package dispatch
 
 import (
+	"cmp"
 	"errors"
 	"slices"
 	"strings"
@@ -9,6 +10,7 @@ import (
 	"smppbridge/bridge/internal/fault"
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/provider"
+	"smppbridge/bridge/template"
 	"smppbridge/configs"
 	"smppbridge/store"
 )
@@ -25,12 +27,17 @@ const (
 type unaccepted struct {
 	rejected   failedPhones
 	firstRetry time.Time
+	lastMove   time.Time // of a retried message
 }
+
+// givesUp reports whether the route has just given up a retried message. Without new messages this
+// lapses, so that those in a slow spare's queue find out that the route works again.
+func (u *unaccepted) givesUp(now time.Time) bool { return now.Sub(u.lastMove) < giveUpAfter }
 
 // A move holds the routes that a waiting message has left. The names are separated by blanks.
 type move struct {
 	rejectedBy string
-	left       string // these routes, and until the next call those that kept retrying the message
+	left       string // until the next call: the routes that kept retrying the message
 }
 
 func listed(names string, r *policy.Route) bool {
@@ -50,12 +57,13 @@ func (c *call) failed(a *provider.Answer) bool { return a.Outage || c.lost }
 
 // judge sets the verdict of a call. It needs the provider's own answer: a refusal that we doubt
 // shows that the route works.
-func (l *leadership) judge(c *call, a *provider.Answer) {
+func (l *leadership) judge(c *call, id store.AttemptID, a *provider.Answer) {
 	c.mayMove = routeMayBeAtFault(a) && !l.isPromotion(c) && !l.wasInPartlySentBatch(c, a)
 	s := l.routes
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	x, p := s.states[c.route.Name], &c.members[0]
+	s.firstAttempt = min(cmp.Or(s.firstAttempt, id), id)
 	switch {
 	case a.Kind == store.OutcomeAccepted:
 		x.unaccepted = unaccepted{}
@@ -71,9 +79,9 @@ func (l *leadership) judge(c *call, a *provider.Answer) {
 		for i := range c.members {
 			x.unaccepted.rejected.add(c.members[i].phone())
 		}
-		// Only a move leaves a waiting message with the err of a rejection.
-		moveWasForgotten := c.repeats(a) && p.move == move{}
-		c.moves = (x.unaccepted.rejected.full() || moveWasForgotten) && s.hasOtherWay(c, nil)
+		movedByOldLeader := c.repeats(a) && p.Status.Attempt < s.firstAttempt
+		goesBack := p.move.left != "" && !listed(p.move.left, c.route) // Without the move, it would still be waiting.
+		c.moves = (x.unaccepted.rejected.full() || movedByOldLeader || goesBack) && s.hasOtherWay(c, nil)
 	default:
 		s.judgeRetry(x, c)
 	}
@@ -88,6 +96,9 @@ func (s *routeStates) judgeRetry(x *routeState, c *call) {
 	if s.hasOtherWay(c, s.failed[c.members[0].Number]) {
 		c.patience = giveUpAfter - now.Sub(x.unaccepted.firstRetry)
 		c.moves = c.patience <= 0
+	}
+	if c.moves {
+		x.unaccepted.lastMove = now
 	}
 }
 
@@ -106,7 +117,12 @@ func routeMayBeAtFault(a *provider.Answer) bool {
 // isPromotion reports whether the call's messages advertise. Any refusal of theirs may be an opt-out.
 func (l *leadership) isPromotion(c *call) bool {
 	t := c.members[0].template
-	return t.Class == configs.ClassPromotion || l.current.Load().Doc.IsPromotion(&t.Template)
+	if t.Class == configs.ClassPromotion || l.current.Load().Doc.IsPromotion(&t.Template) {
+		return true
+	}
+	// A template for any text does not show it.
+	_, _, offersOptOut := template.FindOptOut(c.members[0].Message.Text)
+	return offersOptOut && !t.ClassRules.Urgent
 }
 
 // wasInPartlySentBatch reports whether the provider rejects a message after it has sent others of its batch.
@@ -153,8 +169,8 @@ func (s *routeStates) noteMoves(c *call, rejected bool) {
 		if rejected && !listed(m.rejectedBy, c.route) {
 			m.rejectedBy += " " + c.route.Name
 		}
-		if m.left = m.rejectedBy; c.moves {
-			m.left += " " + strings.Join(s.failed[p.Number], " ")
+		if c.moves && !rejected {
+			m.left = strings.Join(s.failed[p.Number], " ")
 		}
 		if m == (move{}) {
 			delete(s.moves, p.Number)

@@ -16,6 +16,7 @@ import (
 var (
 	badSignature = provider.Answer{Kind: store.OutcomeRejected, Ending: store.EndRejected, Err: "032", RequestID: "1", Whole: true}
 	queueFull    = provider.Answer{Kind: store.OutcomeRetry, Throttled: true, Err: "096", RequestID: "1", Whole: true}
+	badNumber    = provider.Answer{Kind: store.OutcomeRejected, Ending: store.EndRejected, Err: "033"}
 	unknownCode  = provider.Answer{Kind: store.OutcomeUncertain, Said: "isp.UNHEARD", RequestID: "1", Whole: true}
 )
 
@@ -45,6 +46,13 @@ func (r *pingRig) wantState(after time.Duration, want store.State, numbers ...st
 	}
 }
 
+// acceptOptOut accepts a text with an opt-out notice that its template lacks.
+func (r *pingRig) acceptOptOut(text string) store.Number {
+	s := r.submission("any", text, 9)
+	s.Message.Text = text + "，退订回T"
+	return r.commit([]store.Submission{s})[0]
+}
+
 func TestWhichRejectionsMove(t *testing.T) {
 	for name, last := range map[string]func(*pingRig) store.Number{
 		"the same phone again": func(r *pingRig) store.Number { return r.acceptTo("any", "码1", 1) },
@@ -55,6 +63,7 @@ func TestWhichRejectionsMove(t *testing.T) {
 			abroad.Message.TemplateCode, abroad.Message.Class, abroad.Message.Phone = "SMS_8", "promotion", "85261234567"
 			return r.commit([]store.Submission{abroad})[0]
 		},
+		"an advertisement in a template for any text": func(r *pingRig) store.Number { return r.acceptOptOut("知1") },
 		"one route is paused, and one is open": func(r *pingRig) store.Number {
 			r.pause(policy.PauseRoute, "a2")
 			r.trip("b1")
@@ -75,6 +84,17 @@ func TestWhichRejectionsMove(t *testing.T) {
 			}
 		})
 	}
+	whileA1Answers(t, "a code is no advertisement", badSignature, func(t *testing.T, r *pingRig) {
+		r.acceptSpaced("any", "码1", 1, circuitFailures-1)
+		r.wantSent(atOnce, r.acceptOptOut("码1"))
+	})
+	retry := provider.Answer{Kind: store.OutcomeRetry, Err: badSignature.Err, Whole: true}
+	whileA1Answers(t, "a retry with the same err was no move", retry, func(t *testing.T, r *pingRig) {
+		n := r.acceptTo("any", "码1", 1)
+		r.wantState(atOnce, store.StateRetry, n)
+		r.fail(badSignature, onRoute("a1"))
+		r.wantState(giveUpAfter, store.StateFinal, n)
+	})
 }
 
 func TestMovedMessagesWaitForABusySpare(t *testing.T) {
@@ -84,7 +104,7 @@ func TestMovedMessagesWaitForABusySpare(t *testing.T) {
 			pass(2 * giveUpAfter)
 			r.setRunning("a2", 4)
 			codes := r.accept("any", "码1", 200)
-			pass(time.Minute)
+			pass(giveUpAfter - time.Second)
 			r.setRunning("a2", 0)
 			r.wantSent(2*time.Second, codes...)
 			r.wantOpen("a1", false)
@@ -93,6 +113,66 @@ func TestMovedMessagesWaitForABusySpare(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestMoveMakesNoRetriedMessageWorseOff(t *testing.T) {
+	for name, then := range map[string]func(*pingRig) (within time.Duration){
+		"the main route recovers unseen": func(r *pingRig) time.Duration {
+			r.endOutage()
+			return giveUpAfter + 2*time.Second
+		},
+		"the main route accepts another message": func(r *pingRig) time.Duration {
+			r.endOutage()
+			r.acceptTo("any", "码1", 2)
+			return atOnce
+		},
+		"the spare becomes free": func(r *pingRig) time.Duration {
+			r.setRunning("a2", 0)
+			return 2 * time.Second
+		},
+		"the spare rejects it": func(r *pingRig) time.Duration {
+			r.fail(badSignature, onRoute("a2"))
+			r.setRunning("a2", 0)
+			return maxBackoff + 2*time.Second
+		},
+	} {
+		whileA1Answers(t, name, queueFull, func(t *testing.T, r *pingRig) {
+			r.pause(policy.PauseRoute, "b1")
+			r.setRunning("a2", 4)
+			n := r.acceptTo("any", "码1", 1)
+			r.wantState(2*giveUpAfter+3*time.Second, store.StateRetry, n)
+			r.wantFailedAtMost(8)
+			r.wantSent(then(r), n)
+		})
+	}
+}
+
+func TestPhoneThatHangsHoldsUpNoOther(t *testing.T) {
+	for account, want := range map[string]int{"main": 20, "any": circuitFailures - 1} {
+		underNewLeader(t, account, strings.ReplaceAll(pingPolicy, "workers: 4", "workers: 64"), func(t *testing.T, r *pingRig) {
+			r.fail(lostCall, toBadPhone)
+			r.wantState(atOnce, store.StateUncertain, r.acceptTo(account, "码1", badPhone))
+			r.callsTake(10 * time.Second)
+			var codes []store.Number
+			for range 20 {
+				codes = append(codes, r.acceptTo(account, "码1", badPhone))
+			}
+			r.wantRisked(time.Second, codes, want)
+			r.wantTried(atOnce, r.acceptTo(account, "码1", 1), account == "main")
+		})
+	}
+}
+
+func TestOnlyRouteStopsAfterMixedFailures(t *testing.T) {
+	unsent := provider.Answer{Kind: store.OutcomeRetry, Outage: true, Err: "062", Whole: true, After: time.Hour}
+	whileA1Answers(t, "of two phones", unsent, func(t *testing.T, r *pingRig) {
+		for range circuitFailures - 1 {
+			r.acceptSpaced("main", "久1", 1, 1)
+		}
+		r.fail(lostCall, allCalls)
+		r.wantState(atOnce, store.StateUncertain, r.acceptTo("main", "码1", 2))
+		r.wantTried(atOnce, r.acceptTo("main", "码1", 3), false)
+	})
 }
 
 func TestMemberOfAPartlySentBatchStays(t *testing.T) {
@@ -121,6 +201,7 @@ func TestRetriesMoveAfterTenSeconds(t *testing.T) {
 		r.wantState(giveUpAfter-time.Millisecond, store.StateRetry, first)
 		r.wantSent(atOnce, first)
 		r.wantSent(0, r.acceptSpaced("any", "码1", 2, 20)...)
+		r.acceptSpaced("main", "码1", 100, 1) // It has no other way.
 		if rate := r.stateOf("a1").rate.now(1000, r.node.Steady()); rate != 1000 {
 			t.Errorf("rate = %v, want 1000", rate)
 		}
@@ -157,7 +238,6 @@ func TestUncertainCallsBesideASpare(t *testing.T) {
 			r.wantSent(atOnce, r.acceptTo("main", "码1", 1)) // It has no other way.
 		})
 	}
-	badNumber := provider.Answer{Kind: store.OutcomeRejected, Ending: store.EndRejected, Err: "033"}
 	whileA1Answers(t, "refused batches are no failures", badNumber, func(t *testing.T, r *pingRig) {
 		r.wantState(time.Second, store.StateUncertain, r.accept("any", "批1", 100)...)
 		r.wantOpen("a1", false)
@@ -178,6 +258,14 @@ func TestCodesStayAwayAfterALostProbe(t *testing.T) {
 			r.fail(lostCall, allCalls)
 			r.acceptSpaced("any", "码1", 100, 1)
 		}, "码1", true},
+		"the spare rejects a signature": {func(r *pingRig) {
+			r.fail(badSignature, allCalls)
+			r.acceptSpaced("any", "码1", 100, 1)
+		}, "码1", true},
+		"the spare rejects a number": {func(r *pingRig) {
+			r.fail(badNumber, allCalls)
+			r.acceptSpaced("any", "码1", 100, 1)
+		}, "码1", false},
 		"a later probe is accepted": {func(r *pingRig) {
 			r.endOutage()
 			pass(maxOpenPeriod)

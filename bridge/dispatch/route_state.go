@@ -68,7 +68,8 @@ type routeStates struct {
 	failed  map[store.Number][]string // routes on which each message has just failed, guarded by mu
 	moves   map[store.Number]move     // guarded by mu
 
-	refusalErrs map[string]bool // error codes of refused API calls, guarded by mu
+	refusalErrs  map[string]bool // error codes of refused API calls, guarded by mu
+	firstAttempt store.AttemptID // the oldest of this leader's ended calls, guarded by mu
 }
 
 func newRouteStates(node *state.Node, current *policy.Current) *routeStates {
@@ -207,6 +208,7 @@ func (s *routeStates) claim(c *call) {
 	s.running++
 	s.batches[c.key]++
 	c.generation, c.planned = x.circuit.generation, s.node.Steady()
+	c.risky = c.risky && !s.cannotOpen(x, c)
 	x.caution.begin(c)
 	if c.probe {
 		x.circuit.probing = true

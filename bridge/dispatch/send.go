@@ -21,7 +21,7 @@ const firstQuery = 5 * time.Second
 func (l *leadership) send(ctx context.Context, c *call, a store.BegunAttempt, before time.Time) {
 	defer l.calls.Done()
 	answer := l.sender.Send(ctx, c.request(a.OutID, before))
-	l.judge(c, &answer)
+	l.judge(c, a.ID, &answer)
 	remembered := l.doubt(c, &answer)
 	alone := len(c.members) > 1 && !answer.Whole && answer.Kind != store.OutcomeAccepted && !c.opensImmediately(&answer)
 	if alone {

@@ -35,7 +35,7 @@ next.PasswordGuessing: ["The log names the addresses. Block them at the firewall
 next.MessagesWait: ["Open a waiting message. Its page says what it waits for.", "请打开一条等待中的短信，页面会说明等待的原因。"]
 next.MessagesFail: ["Open the most frequent reason under “Why messages fail”, and then one of its messages.", "请在“失败原因”中打开最常见的一项，再打开其中一条短信查看下一步。"]
 next.ResultsUnknown: ["Check that delivery reports arrive, and that the routes work.", "请检查状态报告能否收到，以及通道是否正常。"]
-next.RouteFails: ["Check the network to the provider, and the provider's status. Messages wait and are retried.", "请检查到服务商的网络及服务商的运行状态。短信会等待并自动重试。"]
+next.RouteFails: ["Check the network to the provider, the provider's status, and the error code of a recent message. Messages wait or take a spare route.", "请检查到服务商的网络、服务商的运行状态，以及最近一条短信的错误码。短信会等待重试，或改走备用通道。"]
 next.RouteFails.connect: ["Repair the connection. The route then starts again by itself, and sends the waiting messages.", "请修复连接。之后通道会自动恢复，并发出等待中的短信。"]
 next.RouteStopped.partly: ["Look at the waiting messages. Numbers abroad need their own credit and permission.", "请查看等待中的短信。国际及港澳台短信需要单独的余额和权限。"]
 next.ApiThrottles: ["Lower the route's qps to the quota of the cloud account.", "请把通道的 qps 调低到云账号的配额以内。"]
