@@ -306,7 +306,7 @@ func (s *Server) days(r request, _ empty) (out adminapi.Days, err error) {
 	if to.Sub(from) > maxDays*24*time.Hour {
 		return out, badRequest("more than %d days", maxDays)
 	}
-	ctx, cancel := context.WithTimeout(r.Context(), leaderWithin)
+	ctx, cancel := context.WithTimeout(r.Context(), state.CatchUpTimeout)
 	defer cancel()
 	if err := s.Cluster.Sync(ctx); err != nil {
 		return out, err
