@@ -4,6 +4,7 @@ import (
 	"os"
 	"regexp"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/spf13/cobra"
@@ -33,6 +34,10 @@ func TestGBKTerminal(t *testing.T) {
 		out, err := piped.Output()
 		n.check(err)
 		wantParts(t, string(out), `{"content":"你好"}`)
+	}
+
+	if out := n.onTerminal(explain + gbk("25°C")); strings.Contains(out, "UTF-8") {
+		t.Errorf("correct input got a note: %s", out)
 	}
 
 	file := t.TempDir() + gbk("/策略.yaml")

@@ -50,9 +50,9 @@ func Installed() Unit {
 	return Parse(string(version), string(text))
 }
 
-// IsActive reports whether systemd runs the service now.
-func IsActive() bool {
-	return exec.Command("systemctl", "--quiet", "is-active", "smppbridged.service").Run() == nil
+// Is reports whether the service is "active" or "enabled".
+func Is(state string) bool {
+	return exec.Command("systemctl", "--quiet", "is-"+state, "smppbridged.service").Run() == nil
 }
 
 var execStart = regexp.MustCompile(`(?m)^ExecStart=("[^"]*"|\S*)`)

@@ -35,6 +35,7 @@
 'the service''s user cannot read %s': '服务所用的用户无法读取 %s'
 'the service''s user cannot write %s': '服务所用的用户无法写入 %s'
 'the files were not tried as the service''s user': '未能以服务所用的用户身份检查文件'
+'The service does not seem to run this node. If it should, stop the node, run `systemctl enable smppbridged`, and run this command again.': '该节点似乎不是由服务运行的。如需改由服务运行，请先停止节点，运行 `systemctl enable smppbridged`，然后再次运行本命令。'
 'Run: %s': '请运行：%s'
 'Run `systemctl edit smppbridged`, and add this line below [Service]: %s': '请运行 `systemctl edit smppbridged`，在 [Service] 下添加这一行：%s'
 'Move it. The service sees nothing in /home, /root, /tmp and /var/tmp.': '请将它移到别处。服务看不到 /home、/root、/tmp 和 /var/tmp 中的内容。'

@@ -25,11 +25,12 @@ type Service struct {
 	User     runas.User
 	UserName string
 	Active   bool
+	Enabled  bool
 }
 
 // InstalledService returns the packaged service, or nil if its user is root or does not exist.
 func InstalledService() *Service {
-	s := &Service{Unit: unit.Installed(), Active: unit.IsActive()}
+	s := &Service{Unit: unit.Installed(), Active: unit.Is("active"), Enabled: unit.Is("enabled")}
 	s.UserName = s.Unit.User()
 	var err error
 	if s.User, err = runas.Lookup(s.UserName); err != nil || s.User.ID == 0 {
@@ -52,8 +53,9 @@ func (d *doctor) checkService() {
 	if d.Service == nil {
 		return
 	}
-	if d.running.DataDir != "" && !d.Service.Active {
-		return // Something else runs the node, and the cures could take its files away.
+	if d.runsWithoutService() { // The cures could take its files away.
+		d.add(Warn, "configuration", d.sprintf("the files were not tried as the service's user"), d.sprintf(otherRunnerAdvice))
+		return
 	}
 	if d.Service.User.Try(func() {}) != nil {
 		d.add(Warn, "configuration", d.sprintf("the files were not tried as the service's user"), d.sprintf("Run this command with sudo."))
@@ -80,6 +82,17 @@ func (d *doctor) checkService() {
 	if d.cfg.MessageLog.Enabled && d.tryFolder(Warn, filepath.Dir(log)) {
 		d.tryContent(Warn, log)
 	}
+}
+
+// runsWithoutService reports whether something else runs the node, or has run it as another user.
+func (d *doctor) runsWithoutService() bool {
+	s := d.Service
+	if s.Active || d.running.DataDir != "" {
+		return !s.Active
+	}
+	owner, _ := runas.Owner(d.cfg.DataDir) // After an error, it is root.
+	isForeign := isDir(d.cfg.DataDir) && owner.ID != 0 && owner.ID != s.User.ID
+	return isForeign && !s.Enabled && s.Unit.Managed(d.cfg.DataDir) == ""
 }
 
 // serviceFiles returns the files that the service opens by itself. For the others, it checks that
@@ -121,6 +134,8 @@ const (
 	editAdvice   = "Run `systemctl edit smppbridged`, and add this line below [Service]: %s"
 	hiddenAdvice = "Move it. The service sees nothing in /home, /root, /tmp and /var/tmp."
 	parentAdvice = "Move it, or open the way to it: chmod a+x %s"
+
+	otherRunnerAdvice = "The service does not seem to run this node. If it should, stop the node, run `systemctl enable smppbridged`, and run this command again."
 )
 
 func (d *doctor) tryFile(result, file string, access uint32) {

@@ -11,6 +11,7 @@ import (
 
 	"smppbridge/cmd/internal/runas"
 	"smppbridge/cmd/internal/unit"
+	"smppbridge/configs"
 )
 
 const serviceFolder = `
@@ -50,7 +51,7 @@ func TestFilesAreTriedAsTheService(t *testing.T) {
 		{systemd: 219, damage: "mv data/raft .; ln -s ../raft data; chmod 444 raft/lock", want: "fail cannot write ./data/raft/lock Run: chown -R sms: ./data/raft/ "},
 		{systemd: 219, damage: "mv data/raft .; ln -s ../raft data; chmod 555 raft", want: "fail cannot write ./data/raft Run: install -d"},
 		{systemd: 219, damage: "mv data/state.db .; ln -s ../state.db data"},
-		{systemd: 219, damage: "chmod 0 key", running: true, byHand: true},
+		{systemd: 219, damage: "chmod 0 key", running: true, byHand: true, want: "warn the files were not tried"},
 		{systemd: 219, damage: "install -m 444 key data/copy", want: "warn cannot write ./data/copy"},
 		{systemd: 219, damage: "install -m 444 key data/copy; chmod 444 data/state.db", want: "fail cannot write ./data/state.db"},
 		{systemd: 219, damage: "install -m 444 key data/copy; rm data/state.db"},
@@ -95,6 +96,29 @@ func TestFilesAreTriedAsTheService(t *testing.T) {
 		}
 		if len(d.findings) != min(len(tt.want), 1) || !strings.HasPrefix(got, tt.want) {
 			t.Errorf("%+v: got %q", tt, got)
+		}
+	}
+}
+
+func TestStoppedNodeOfAnotherUserIsLeftAlone(t *testing.T) {
+	dir, owner := t.TempDir(), cmp.Or(os.Geteuid(), 65534)
+	if os.Chown(dir, owner, -1) != nil {
+		t.Skip("root cannot give a folder away here")
+	}
+	other := runas.User{ID: owner - 1}
+	for _, tt := range []struct {
+		dir     string
+		service Service
+		want    bool
+	}{
+		{dir, Service{User: other}, true},
+		{dir, Service{User: other, Enabled: true}, false},
+		{dir, Service{User: runas.User{ID: owner}}, false},
+		{dir + "/missing", Service{User: other}, false},
+	} {
+		d := doctor{Options: Options{Service: &tt.service}, cfg: &configs.Node{DataDir: tt.dir}}
+		if got := d.runsWithoutService(); got != tt.want {
+			t.Errorf("%+v: got %v", tt, got)
 		}
 	}
 }

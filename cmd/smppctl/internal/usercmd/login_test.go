@@ -19,6 +19,7 @@ func TestRefusedPasswordIsTriedInTheTerminalsBytes(t *testing.T) {
 		want   []string
 	}{
 		{gbk, http.StatusUnauthorized, []string{"密码", gbk}},
+		{gbk, http.StatusForbidden, []string{"密码", gbk}},
 		{gbk, http.StatusTooManyRequests, []string{"密码"}},
 		{"ascii", http.StatusUnauthorized, []string{"ascii"}},
 	} {
