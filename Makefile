@@ -46,8 +46,8 @@ LONG_ONLY = $(addprefix ./cmd/internal/e2e/,hostile consoletest monitoringtest r
 # The pattern ./... leaves out folders named testdata.
 ALL = ./... ./cluster/testdata/faketime ./cluster/testdata/memnet
 PACKAGES = $(patsubst smppbridge/%,./%,$(shell $(GO) list -find $(ALL)))
-MESSAGE_WAY = $(NODETEST) ./cmd/smppbridged ./cmd/smppbridged/internal/service ./cluster/... ./bridge ./smpp ./store ./store/journal \
-	$(addprefix ./bridge/,session httpapi policy accept state dispatch provider/httpcall aliyun outcome delivery webhook internal/bridgetest)
+MESSAGE_WAY = $(NODETEST) ./bridge/internal/bridgetest ./cmd/smppbridged ./cmd/smppbridged/internal/service ./cluster/... ./bridge ./smpp ./store ./store/journal \
+	$(addprefix ./bridge/,session httpapi policy accept state dispatch provider/httpcall aliyun outcome delivery webhook)
 # SQLite is generated code, and each connection has its own memory. The race detector would only slow it down.
 # To save time, the short form does not look into bbolt and the YAML parser either.
 RACE_EXCLUDED = github.com/ncruces/go-sqlite3-wasm $(if $(LONG),,go.etcd.io/bbolt go.yaml.in/yaml)
