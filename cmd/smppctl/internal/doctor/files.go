@@ -63,7 +63,7 @@ func (d *doctor) failFile(check string, err error, advice string) {
 // failSecret is failFile for a secret. Root's file of mode 0600 does not help a service that reads
 // the file by itself.
 func (d *doctor) failSecret(file string, err error, advice string) {
-	if d.Service == nil || !d.Service.Unit.ReadsOwnSecrets() || errors.Is(err, fs.ErrPermission) {
+	if d.Service == nil || !d.Service.Unit.ReadsOwnSecrets() || d.runsWithoutService() || errors.Is(err, fs.ErrPermission) {
 		d.failFile("keys", err, advice)
 		return
 	}
