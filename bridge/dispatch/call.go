@@ -84,6 +84,7 @@ func (pl *planner) fillCall(dr *roundPlan, q *backlog, i int, r *policy.Route) (
 	c.members = slices.Grow(c.members, min(maxCount, len(q.ready)-i)-1)
 	phones := map[string]bool{provider.BareNumber(first.Message.Phone): true}
 	taken := []int{i}
+	returning := pl.routes.hasFailed(first.Number, r) // The other routes are busy.
 	for at := i + 1; len(c.members) < maxCount; at++ {
 		if at == len(q.ready) {
 			more, err := pl.read(dr, q, maxCount-len(c.members))
@@ -101,7 +102,8 @@ func (pl *planner) fillCall(dr *roundPlan, q *backlog, i int, r *policy.Route) (
 		isAlike := p.template == first.template && p.group() == first.group() && p.preferred == first.preferred &&
 			p.Status.Blocked == first.Status.Blocked
 		fits := p.state == notTried && isAlike && !p.Status.Alone && !phones[phone]
-		if fits && !pl.routes.hasFailed(p.Number, r) && !pl.routes.risksAlone(p, r, dr.now) && !pl.routes.isSuspect(p, r) {
+		fits = fits && (returning || !pl.routes.hasFailed(p.Number, r))
+		if fits && !pl.routes.risksAlone(p, r, dr.now) && !pl.routes.isSuspect(p, r) {
 			phones[phone], p.state = true, inCall
 			c.members = append(c.members, *p)
 			taken = append(taken, at)

@@ -6,7 +6,7 @@ import (
 	"smppbridge/store"
 )
 
-// messagesPerProbe is how many messages another route must accept before a further message is risked
+// messagesPerProbe is how many messages another route must take before a further message is risked
 // as a probe. A wait would not do: at a quiet site, each message comes after the wait.
 const messagesPerProbe = 20
 

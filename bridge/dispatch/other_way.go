@@ -21,6 +21,8 @@ const (
 	// maxMoves bounds the memory for messages that have ended without a further call. A message
 	// that is forgotten tries its main route once more.
 	maxMoves = 100_000
+
+	errTestMode = "058"
 )
 
 // The type "unaccepted" holds the calls since a route's last acceptance that surely sent nothing.
@@ -38,6 +40,7 @@ func (u *unaccepted) givesUp(now time.Time) bool { return now.Sub(u.lastMove) < 
 type move struct {
 	rejectedBy string
 	left       string // until the next call: the routes that kept retrying the message
+	origin     string // the first of those; without a move, the message would still wait there
 }
 
 func listed(names string, r *policy.Route) bool {
@@ -64,6 +67,10 @@ func (l *leadership) judge(c *call, id store.AttemptID, a *provider.Answer) {
 	defer s.mu.Unlock()
 	x, p := s.states[c.route.Name], &c.members[0]
 	s.firstAttempt = min(cmp.Or(s.firstAttempt, id), id)
+	isDetour := p.move.origin != "" && p.move.origin != c.route.Name
+	// A spare's account that is still in test mode must not end a message that was only throttled.
+	inTestMode := a.Kind == store.OutcomeRejected && a.Err == errTestMode && !errors.Is(a.Cause, fault.ErrStays)
+	c.mayMove = c.mayMove || isDetour && inTestMode
 	switch {
 	case a.Kind == store.OutcomeAccepted:
 		x.unaccepted = unaccepted{}
@@ -80,8 +87,7 @@ func (l *leadership) judge(c *call, id store.AttemptID, a *provider.Answer) {
 			x.unaccepted.rejected.add(c.members[i].phone())
 		}
 		movedByOldLeader := c.repeats(a) && p.Status.Attempt < s.firstAttempt
-		goesBack := p.move.left != "" && !listed(p.move.left, c.route) // Without the move, it would still be waiting.
-		c.moves = (x.unaccepted.rejected.full() || movedByOldLeader || goesBack) && s.hasOtherWay(c, nil)
+		c.moves = (x.unaccepted.rejected.full() || movedByOldLeader || isDetour) && s.hasOtherWay(c, nil)
 	default:
 		s.judgeRetry(x, c)
 	}
@@ -121,8 +127,10 @@ func (l *leadership) isPromotion(c *call) bool {
 		return true
 	}
 	// A template for any text does not show it.
-	_, _, offersOptOut := template.FindOptOut(c.members[0].Message.Text)
-	return offersOptOut && !t.ClassRules.Urgent
+	return !t.ClassRules.Urgent && slices.ContainsFunc(c.members, func(p plannedMessage) bool {
+		_, _, found := template.FindOptOut(p.original().Text)
+		return found
+	})
 }
 
 // wasInPartlySentBatch reports whether the provider rejects a message after it has sent others of its batch.
@@ -165,12 +173,13 @@ func (s *routeStates) noteMoves(c *call, rejected bool) {
 	}
 	for i := range c.members {
 		p := &c.members[i]
-		m := move{rejectedBy: p.move.rejectedBy}
+		m := move{rejectedBy: p.move.rejectedBy, origin: p.move.origin}
 		if rejected && !listed(m.rejectedBy, c.route) {
 			m.rejectedBy += " " + c.route.Name
 		}
 		if c.moves && !rejected {
 			m.left = strings.Join(s.failed[p.Number], " ")
+			m.origin = cmp.Or(m.origin, c.route.Name)
 		}
 		if m == (move{}) {
 			delete(s.moves, p.Number)

@@ -130,11 +130,6 @@ func TestMoveMakesNoRetriedMessageWorseOff(t *testing.T) {
 			r.setRunning("a2", 0)
 			return 2 * time.Second
 		},
-		"the spare rejects it": func(r *pingRig) time.Duration {
-			r.fail(badSignature, onRoute("a2"))
-			r.setRunning("a2", 0)
-			return maxBackoff + 2*time.Second
-		},
 	} {
 		whileA1Answers(t, name, queueFull, func(t *testing.T, r *pingRig) {
 			r.pause(policy.PauseRoute, "b1")
@@ -145,6 +140,51 @@ func TestMoveMakesNoRetriedMessageWorseOff(t *testing.T) {
 			r.wantSent(then(r), n)
 		})
 	}
+}
+
+func TestRejectionsOfAThrottledMessage(t *testing.T) {
+	for _, tt := range []struct {
+		by, err string
+		want    store.State
+	}{
+		{"a2 b1", "032", store.StateSent},
+		{"a2 b1", errTestMode, store.StateSent},
+		{"a2 b1", badNumber.Err, store.StateFinal},
+		{"a1", "032", store.StateFinal},
+		{"a1", errTestMode, store.StateFinal},
+	} {
+		whileA1Answers(t, tt.by+" "+tt.err, queueFull, func(t *testing.T, r *pingRig) {
+			r.setRunning("a2", 4)
+			n := r.acceptTo("any", "码1", 1)
+			r.wantState(giveUpAfter+time.Second, store.StateRetry, n)
+			rejection := badSignature
+			rejection.Err = tt.err
+			r.fail(rejection, func(c provider.Call) bool { return strings.Contains(tt.by, c.Route) })
+			if tt.by != "a1" {
+				r.setRunning("a2", 0)
+			}
+			r.wantState(2*maxBackoff, tt.want, n)
+		})
+	}
+}
+
+func TestThrottledBatches(t *testing.T) {
+	whileA1Answers(t, "return as batches", queueFull, func(t *testing.T, r *pingRig) {
+		r.setRunning("a2", 4)
+		batch := r.accept("any", "批1", 5)
+		pass(giveUpAfter + time.Second)
+		r.endOutage()
+		r.wantSent(2*giveUpAfter, batch...)
+		if r.status(batch[0]).Attempt != r.status(batch[4]).Attempt {
+			t.Error("the messages went one by one")
+		}
+	})
+	whileA1Answers(t, "stay with an advertisement in a parameter", queueFull, func(t *testing.T, r *pingRig) {
+		advertisement := r.submission("any", "批1", 2)
+		advertisement.Message.Text, advertisement.Message.Params = "", `{"content":"五折，退订回T"}`
+		batch := r.commit([]store.Submission{r.submission("any", "批1", 1), advertisement})
+		r.wantState(time.Minute, store.StateRetry, batch[1])
+	})
 }
 
 func TestPhoneThatHangsHoldsUpNoOther(t *testing.T) {
