@@ -103,6 +103,8 @@ func (pl *planner) fillCall(dr *roundPlan, q *backlog, i int, r *policy.Route) (
 			p.Status.Blocked == first.Status.Blocked
 		fits := p.state == notTried && isAlike && !p.Status.Alone && !phones[phone]
 		fits = fits && (returning || !pl.routes.hasFailed(p.Number, r))
+		// An advertisement would keep the others from moving.
+		fits = fits && (first.Status.Attempt == 0 || p.offersOptOut() == first.offersOptOut())
 		if fits && !pl.routes.risksAlone(p, r, dr.now) && !pl.routes.isSuspect(p, r) {
 			phones[phone], p.state = true, inCall
 			c.members = append(c.members, *p)

@@ -67,10 +67,9 @@ func (l *leadership) judge(c *call, id store.AttemptID, a *provider.Answer) {
 	defer s.mu.Unlock()
 	x, p := s.states[c.route.Name], &c.members[0]
 	s.firstAttempt = min(cmp.Or(s.firstAttempt, id), id)
-	isDetour := p.move.origin != "" && p.move.origin != c.route.Name
 	// A spare's account that is still in test mode must not end a message that was only throttled.
 	inTestMode := a.Kind == store.OutcomeRejected && a.Err == errTestMode && !errors.Is(a.Cause, fault.ErrStays)
-	c.mayMove = c.mayMove || isDetour && inTestMode
+	c.mayMove = c.mayMove || inTestMode && c.isDetour()
 	switch {
 	case a.Kind == store.OutcomeAccepted:
 		x.unaccepted = unaccepted{}
@@ -87,7 +86,7 @@ func (l *leadership) judge(c *call, id store.AttemptID, a *provider.Answer) {
 			x.unaccepted.rejected.add(c.members[i].phone())
 		}
 		movedByOldLeader := c.repeats(a) && p.Status.Attempt < s.firstAttempt
-		c.moves = (x.unaccepted.rejected.full() || movedByOldLeader || isDetour) && s.hasOtherWay(c, nil)
+		c.moves = (x.unaccepted.rejected.full() || movedByOldLeader) && s.hasOtherWay(c, nil) || c.isDetour()
 	default:
 		s.judgeRetry(x, c)
 	}
@@ -126,11 +125,25 @@ func (l *leadership) isPromotion(c *call) bool {
 	if t.Class == configs.ClassPromotion || l.current.Load().Doc.IsPromotion(&t.Template) {
 		return true
 	}
-	// A template for any text does not show it.
-	return !t.ClassRules.Urgent && slices.ContainsFunc(c.members, func(p plannedMessage) bool {
-		_, _, found := template.FindOptOut(p.original().Text)
-		return found
-	})
+	return slices.ContainsFunc(c.members, func(p plannedMessage) bool { return p.offersOptOut() })
+}
+
+// offersOptOut recognises an advertisement in a template for any text.
+func (p *plannedMessage) offersOptOut() bool {
+	_, _, found := template.FindOptOut(p.original().Text)
+	return found && !p.template.ClassRules.Urgent
+}
+
+// isDetour reports whether the call's messages can return to another route that has only retried them.
+// That route need not be usable now.
+func (c *call) isDetour() bool {
+	p := &c.members[0]
+	for r := range p.routes.All() {
+		if r.Name == p.move.origin {
+			return r.Name != c.route.Name && !listed(p.move.rejectedBy, r)
+		}
+	}
+	return false
 }
 
 // wasInPartlySentBatch reports whether the provider rejects a message after it has sent others of its batch.

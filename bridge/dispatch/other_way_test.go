@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"smppbridge/bridge/aliyun"
+	"smppbridge/bridge/internal/fault"
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/provider"
 	"smppbridge/store"
@@ -166,6 +167,25 @@ func TestRejectionsOfAThrottledMessage(t *testing.T) {
 			r.wantState(2*maxBackoff, tt.want, n)
 		})
 	}
+	testMode := badSignature
+	testMode.Err = errTestMode
+	for cause, want := range map[error]store.State{nil: store.StateRetry, fault.ErrStays: store.StateFinal} {
+		whileA1Answers(t, fmt.Sprint("a1 is paused, cause: ", cause), queueFull, func(t *testing.T, r *pingRig) {
+			r.setRunning("a2", 4)
+			n := r.acceptTo("any", "码1", 1)
+			pass(giveUpAfter + time.Second)
+			r.pause(policy.PauseRoute, "a1")
+			rejection := testMode
+			rejection.Cause = cause
+			r.fail(rejection, allCalls)
+			r.setRunning("a2", 0)
+			r.wantState(maxBackoff, want, n)
+			r.wantFailedAtMost(12)
+		})
+	}
+	whileA1Answers(t, "test mode alone moves nothing", testMode, func(t *testing.T, r *pingRig) {
+		r.wantState(0, store.StateFinal, r.acceptSpaced("any", "码1", 1, circuitFailures)...)
+	})
 }
 
 func TestThrottledBatches(t *testing.T) {
@@ -179,11 +199,12 @@ func TestThrottledBatches(t *testing.T) {
 			t.Error("the messages went one by one")
 		}
 	})
-	whileA1Answers(t, "stay with an advertisement in a parameter", queueFull, func(t *testing.T, r *pingRig) {
+	whileA1Answers(t, "leave an advertisement behind", queueFull, func(t *testing.T, r *pingRig) {
 		advertisement := r.submission("any", "批1", 2)
 		advertisement.Message.Text, advertisement.Message.Params = "", `{"content":"五折，退订回T"}`
 		batch := r.commit([]store.Submission{r.submission("any", "批1", 1), advertisement})
 		r.wantState(time.Minute, store.StateRetry, batch[1])
+		r.wantSent(0, batch[0])
 	})
 }
 
