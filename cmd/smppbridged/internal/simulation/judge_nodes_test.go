@@ -13,6 +13,7 @@ const (
 	commitWithin   = 400 * ms // undisturbed nodes need no longer for a commit and a connection
 	electionWithin = 6 * sec  // several split votes
 	stepDownWithin = 3 * sec  // a stopping leader goes on for so long while it looks for a successor
+	firstChecks    = 5 * sec  // a restarted leader tries its keys for 2 s, and looks for signs of an old copy for 3 s
 )
 
 // In these faults, the victim's process ends, or runs without contact to other nodes.
@@ -56,6 +57,20 @@ func (j *judge) findLeaderless() (list spans) {
 			} else if handsOver {
 				list = append(list, span{t.to - commitWithin, t.to})
 			}
+		}
+	}
+	return list
+}
+
+// mayAwaitChecks returns the periods in which a leader that is younger than the message can have
+// waited in vain for the answers to its first queries.
+func (j *judge) mayAwaitChecks(m *message) (list spans) {
+	for _, t := range j.terms {
+		checks := span{t.from, t.from + firstChecks}
+		unanswered := func(q query) bool { return q.node == t.node && !q.answered && checks.contains(at(q.at)) }
+		isYounger := m.submitted() < t.from && j.suffers(t.node, exits, span{m.submitted(), t.from})
+		if isYounger && slices.ContainsFunc(j.queries, unanswered) {
+			list = append(list, checks)
 		}
 	}
 	return list

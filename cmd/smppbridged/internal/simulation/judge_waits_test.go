@@ -172,7 +172,7 @@ func (j *judge) resolvedAt(m *message, called moment) moment {
 // obstacles returns the periods in which the message need not get a call on any of the routes. The
 // trouble of another account is no such cause (promise 6).
 func (j *judge) obstacles(m *message, routes []string) spans {
-	list := slices.Concat(j.leaderless, j.allClosed(m, routes), j.phoneMayBeFull(m, nil))
+	list := slices.Concat(j.leaderless, j.mayAwaitChecks(m), j.allClosed(m, routes), j.phoneMayBeFull(m, nil))
 	for _, p := range j.pauses {
 		if p.concerns(j, m) {
 			list = append(list, p.possible)
