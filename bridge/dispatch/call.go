@@ -85,6 +85,9 @@ func (pl *planner) fillCall(dr *roundPlan, q *backlog, i int, r *policy.Route) (
 	phones := map[string]bool{provider.BareNumber(first.Message.Phone): true}
 	taken := []int{i}
 	returning := pl.routes.hasFailed(first.Number, r) // The other routes are busy.
+	// An advertisement would keep the others from moving.
+	mayMove := first.Status.Attempt != 0 || pl.routes.onlyRetries(r)
+	advertises := mayMove && first.offersOptOut()
 	for at := i + 1; len(c.members) < maxCount; at++ {
 		if at == len(q.ready) {
 			more, err := pl.read(dr, q, maxCount-len(c.members))
@@ -103,8 +106,7 @@ func (pl *planner) fillCall(dr *roundPlan, q *backlog, i int, r *policy.Route) (
 			p.Status.Blocked == first.Status.Blocked
 		fits := p.state == notTried && isAlike && !p.Status.Alone && !phones[phone]
 		fits = fits && (returning || !pl.routes.hasFailed(p.Number, r))
-		// An advertisement would keep the others from moving.
-		fits = fits && (first.Status.Attempt == 0 || p.offersOptOut() == first.offersOptOut())
+		fits = fits && (!mayMove || p.offersOptOut() == advertises)
 		if fits && !pl.routes.risksAlone(p, r, dr.now) && !pl.routes.isSuspect(p, r) {
 			phones[phone], p.state = true, inCall
 			c.members = append(c.members, *p)

@@ -36,6 +36,13 @@ type unaccepted struct {
 // lapses, so that those in a slow spare's queue find out that the route works again.
 func (u *unaccepted) givesUp(now time.Time) bool { return now.Sub(u.lastMove) < giveUpAfter }
 
+// onlyRetries reports whether route r has asked for a retry since its last acceptance.
+func (s *routeStates) onlyRetries(r *policy.Route) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return !s.get(r).unaccepted.firstRetry.IsZero()
+}
+
 // A move holds the routes that a waiting message has left. The names are separated by blanks.
 type move struct {
 	rejectedBy string

@@ -205,6 +205,8 @@ func TestThrottledBatches(t *testing.T) {
 		batch := r.commit([]store.Submission{r.submission("any", "批1", 1), advertisement})
 		r.wantState(time.Minute, store.StateRetry, batch[1])
 		r.wantSent(0, batch[0])
+		advertisement.Message.Phone = r.submission("any", "批1", 4).Message.Phone
+		r.wantSent(atOnce, r.commit([]store.Submission{r.submission("any", "批1", 3), advertisement})[0])
 	})
 }
 
