@@ -47,7 +47,7 @@ func (s *routeStates) onlyRetries(r *policy.Route) bool {
 type move struct {
 	rejectedBy string
 	left       string // until the next call: the routes that kept retrying the message
-	origin     string // the first of those; without a move, the message would still wait there
+	origin     string // the first route that it left for retries; later calls keep this
 }
 
 func listed(names string, r *policy.Route) bool {
