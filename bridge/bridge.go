@@ -17,6 +17,7 @@ import (
 	"smppbridge/bridge/deadnumbers"
 	"smppbridge/bridge/delivery"
 	"smppbridge/bridge/dispatch"
+	"smppbridge/bridge/internal/keptlist"
 	"smppbridge/bridge/internal/liveness"
 	"smppbridge/bridge/internal/streak"
 	"smppbridge/bridge/outcome"
@@ -150,9 +151,10 @@ func New(cfg Config) (*Bridge, error) {
 	b.policy = policy.NewCurrent(b.state, policyHooks(b), cfg.Registerer)
 	b.streaks = streak.In(cfg.Registerer, b.state)
 	monitor.Queried = b.streaks.Queried
+	keptTexts := keptlist.New(b.state, b.policy, cfg.Retention)
 	if cfg.Registerer != nil {
 		cfg.Registerer.MustRegister(catalog.NewGauges(b.catalogs, b.policy), newPauseGauges(b), newOverdueGauge(b.state, b.policy))
-		cfg.Registerer.MustRegister(newOutboxGauge(b.state, b.policy))
+		cfg.Registerer.MustRegister(newOutboxGauge(b.state, b.policy), keptTexts)
 		store.ObserveFinals(cfg.Store, cfg.NodeID, newResultMetrics(b.policy, b.streaks, cfg.Registerer).count)
 	}
 	b.sessions = session.NewRegistry(b.state, b.policy, cfg.Session, cfg.Registerer)
@@ -161,7 +163,7 @@ func New(cfg Config) (*Bridge, error) {
 	b.operations = newOperations(b.state, b.policy)
 	b.Pumping, b.dead = pumping.NewDetector(b.state, b.policy, cfg.Registerer), deadnumbers.NewRecorder(b.state)
 	b.streaks.ObserveBeside(b.dead)
-	b.Again = &again.Repeater{Node: b.state, Policy: b.policy, Acceptor: b.acceptor}
+	b.Again = &again.Repeater{Node: b.state, Policy: b.policy, Acceptor: b.acceptor, Kept: keptTexts}
 	b.courier = delivery.NewCourier(b.state, b.policy, b.sessions, cfg.Session.ResponseTimeout, cfg.Registerer)
 	b.courier.OnIncoming = cfg.OnIncoming
 	b.sessions.DeliverTo(b.courier)
@@ -169,9 +171,13 @@ func New(cfg Config) (*Bridge, error) {
 	if cfg.DialWebhook != nil {
 		b.webhooks.DialWith(cfg.DialWebhook)
 	}
+	beforePurge := func(ctx context.Context) error {
+		keptTexts.BeforePurge(ctx)
+		return b.courier.DropExpired(ctx)
+	}
 	byBizID, _ := cfg.Sender.(provider.BizIDFinder)
 	b.outcomes = outcome.NewOutcomes(outcome.Options{Node: b.state, Policy: b.policy, Sender: b.cfg.Sender, Retention: cfg.Retention,
-		ByBizID: byBizID, QuerierOf: monitor.QuerierOf, AskEarly: cfg.AskEarly, Expire: b.courier.DropExpired, Registerer: cfg.Registerer})
+		ByBizID: byBizID, QuerierOf: monitor.QuerierOf, AskEarly: cfg.AskEarly, Expire: beforePurge, Registerer: cfg.Registerer})
 	b.quality = quality.NewController(b.state, b.policy, cfg.Quality)
 	b.dispatcher = dispatch.NewDispatcher(dispatch.Options{Node: b.state, Policy: b.policy, Sender: b.cfg.Sender, Outcomes: b.outcomes,
 		Prefer: (&quality.Chooser{Store: cfg.Store}).Prefer, Carrier: journal.Carrier, Registerer: cfg.Registerer})

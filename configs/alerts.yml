@@ -281,7 +281,7 @@ groups:
         expr: min by (account) (smppbridge_bridge_kept_texts_deletion_timestamp_seconds > 0)
         labels: {severity: warn}
         annotations:
-          summary: '{{ $labels.account }} has kept texts that are not sent. The oldest is deleted at {{ $value | humanizeTimestamp }}.'
+          summary: '{{ $labels.account }} has kept texts that are not sent. The first is lost at {{ $value | humanizeTimestamp }}.'
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#texts-kept'
 
       # The time of an account's last failure, for a day or until a success. It outlasts a node's restart.

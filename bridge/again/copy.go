@@ -9,6 +9,7 @@ import (
 	"smppbridge/bridge/billing"
 	"smppbridge/bridge/dispatch"
 	"smppbridge/bridge/internal/kept"
+	"smppbridge/bridge/internal/keptlist"
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/ref"
 	"smppbridge/bridge/refusal"
@@ -20,37 +21,53 @@ import (
 // Otherwise the ref could expire before the resent message is committed.
 const refMargin = time.Minute
 
-// A candidate is a copy of a failed message, prepared for resending. The copy has passed the
-// checks of the current policy.
+// A candidate is a copy of a failed message, prepared for resending.
 type candidate struct {
-	account  string
 	original *finalMessage
 	draft    policy.Draft
+	copy     store.Message // what the policy makes of the draft
+	refusal  error
 	segments int
 	cost     billing.Amount
-	keys     []smsKey // of the original and the copy
 }
+
+// keys returns those of the original and the copy.
+func (c *candidate) keys() []smsKey { return append(keysOf(&c.original.message), keysOf(&c.copy)...) }
 
 // The candidate method prepares a copy of message n for resending. If the message must not be
 // resent, the method records the reason and returns nil.
-func (r *request) candidate(n store.Number) (*candidate, error) {
+func (r *request) candidate(n store.Number) (c *candidate, err error) {
 	p := r.Policy.Load()
 	e, err := r.lookup(n, p)
 	if e == nil {
 		return nil, err
 	}
-	var c *candidate
-	reason := e.whyNotResend(p, r.options.Copies, r.Node.Now())
-	if reason == "" && !r.options.BadNumbers {
-		reason = r.badNumber(p, &e.status)
+	var reason string
+	if e.isUnmatched(p.Accounts[e.message.Account]) {
+		c, reason, err = r.keptCandidate(p, e)
+	} else {
+		c, reason = r.failedCandidate(p, e)
 	}
-	if reason == "" {
-		c, reason = r.decide(p, e)
-	}
-	if c == nil {
+	if reason != "" {
 		r.result.Skipped[reason]++
+		return nil, nil
 	}
-	return c, nil
+	return c, err
+}
+
+// failedCandidate returns the copy of a message that is no kept text, or the reason to skip it.
+func (r *request) failedCandidate(p *policy.Policy, e *finalMessage) (c *candidate, reason string) {
+	if keptlist.IsDiscarded(r.Node.Store, e.number) {
+		return nil, skipDiscarded
+	}
+	if reason = cmp.Or(e.whyNotResend(p, r.options.Copies, r.Node.Now()), r.badNumber(p, &e.status)); reason != "" {
+		return nil, reason
+	}
+	c = r.newCandidate(p, e)
+	if reason = r.check(p, c); reason == "" && r.repeats.has(c) {
+		reason = skipResent
+	}
+	return c, reason
 }
 
 // whyNotResend returns the reason to skip e, or "".
@@ -72,7 +89,7 @@ func (e *finalMessage) whyNotResend(p *policy.Policy, copies bool, now time.Time
 		return skipPart
 	case m.Text == "" && m.Params == "":
 		return skipNoText
-	case e.hasOldRef(now) && !kept.IsSingle(m): // The repeat of a kept text is found by its text.
+	case e.hasOldRef(now):
 		return skipOldRef
 	case m.Resends != 0 && !copies:
 		return skipCopy
@@ -86,10 +103,13 @@ func (e *finalMessage) hasOldRef(now time.Time) bool {
 
 // badNumber returns the reason to skip a message that failed because of its number, or "".
 func (r *request) badNumber(p *policy.Policy, s *store.Status) string {
+	if r.options.BadNumbers || s.Err == kept.Err || !hasFailed(s.Ending) {
+		return ""
+	}
 	if a, err := r.Node.Store.Attempt(s.Attempt); err == nil && p.Routes[a.Route] != nil && p.Routes[a.Route].Kind == configs.KindSMPP {
 		return "" // each message centre defines its own err values
 	}
-	// The err 107 without a call is an opt-out in the bridge's own list, which decide checks.
+	// The err 107 without a call is an opt-out in the bridge's own list, which the policy checks.
 	switch {
 	case s.Err == "043", s.Err == "106", s.Err == "107" && s.Attempt != 0:
 		return skipBlocklisted
@@ -106,45 +126,31 @@ func mayBeCode(p *policy.Policy, m *store.Message) bool {
 	return m.Urgent || kept.MayBeCode(m.Class, p.Classes[m.Class], m.Text+" "+m.Params, t.Text)
 }
 
-// decide checks the copy of e against the policy. It returns the copy or the reason to skip it.
-func (r *request) decide(p *policy.Policy, e *finalMessage) (*candidate, string) {
-	a := p.Accounts[e.message.Account]
-	var m store.Message
-	draft, err := e.draft(a, r.cameByHTTP(e.message))
-	if e.isKept(a) {
-		if r.isForgotten(e) {
-			return nil, skipForgotten
-		}
-		if reason := r.keepTimes(a, e, &draft); reason != "" {
-			return nil, reason
-		}
-		if e.hasOldRef(r.Node.Now()) { // The client may use the ref for another message.
-			draft.Original, draft.Wants = nil, 0
-		}
-	}
-	if err == nil {
-		_, err = r.Policy.MaySubmitDraft(a, &m, &draft, r.Node.Now())
+func (r *request) newCandidate(p *policy.Policy, e *finalMessage) *candidate {
+	c := &candidate{original: e}
+	c.draft, c.refusal = e.draft(p.Accounts[e.message.Account], r.cameByHTTP(e.message))
+	return c
+}
+
+// check applies the policy to the draft of c. It returns the reason to skip c, or "".
+func (r *request) check(p *policy.Policy, c *candidate) string {
+	a := p.Accounts[c.original.message.Account]
+	if c.refusal == nil {
+		_, c.refusal = r.Policy.MaySubmitDraft(a, &c.copy, &c.draft, r.Node.Now())
 	}
 	switch {
-	case err != nil:
-		return nil, refusal.Of(err).Name
-	// Check again for a one-time code, because whyNotResend saw only the original message. A
-	// multipart original has no stored class, and the copy may match another template.
-	case mayBeCode(p, &m):
-		return nil, skipCode
-	case a.InternationalNumber(&m) != a.InternationalNumber(&e.message):
-		return nil, skipNumber
+	case c.refusal != nil:
+		return refusal.Of(c.refusal).Name
+	// A multipart original has no stored class, and the copy may match another template.
+	case mayBeCode(p, &c.copy):
+		return skipCode
+	case a.InternationalNumber(&c.copy) != a.InternationalNumber(&c.original.message):
+		return skipNumber
 	}
-	t := p.Templates[m.TemplateCode]
-	segments, keys := dispatch.Segments(a, t, &m), append(keysOf(&e.message), keysOf(&m)...)
-	c := &candidate{a.SystemID, e, draft, segments, a.Price(t) * billing.Amount(segments), keys}
-	switch {
-	case r.repeats.has(c):
-		return nil, skipResent
-	case e.isKept(a) && r.repeats.mayHaveErased(e.number, &m):
-		return nil, skipMaybeResent
-	}
-	return c, ""
+	t := p.Templates[c.copy.TemplateCode]
+	c.segments = dispatch.Segments(a, t, &c.copy)
+	c.cost = a.Price(t) * billing.Amount(c.segments)
+	return ""
 }
 
 // cameByHTTP reports whether m was submitted without an SMPP session. If m is a resent copy,

@@ -11,7 +11,7 @@
 //
 //	repeater.go   defines the options, the result and the reasons to skip a message
 //	copy.go       decides whether a message may be resent, and builds its copy
-//	kept.go       adds the rules for the texts that keep_unmatched has kept
+//	kept.go       lists, copies and discards the texts that keep_unmatched has kept
 //	resend.go     submits the copies within the limits of their accounts
 //	redeliver.go  queues receipts for delivery to the clients
 //

@@ -1,85 +1,211 @@
 package again
 
 import (
-	"slices"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"math"
 	"time"
 
-	"smppbridge/bridge/deadnumbers"
+	"smppbridge/bridge/billing"
 	"smppbridge/bridge/internal/kept"
+	"smppbridge/bridge/internal/keptlist"
 	"smppbridge/bridge/policy"
+	"smppbridge/bridge/template"
 	"smppbridge/store"
 )
 
-// A text that keep_unmatched has kept was never tried. So its copy is the client's message, and has
-// the client's times. Other copies go at once, with a full validity.
+// Package keptlist tells whether a text that keep_unmatched has kept still waits. Such a text was never
+// tried. So its copy is the client's message, and has the client's times. Other copies go at once, with
+// a full validity.
 
-// timeSlack is how much two times may differ, if they come from the same relative time of a client.
-const timeSlack = 30 * time.Second
+// These states replace keptlist.Waits.
+const (
+	needsTemplate = "needs_template"
+	canBeSent     = "can_be_sent"
+	cannotBeSent  = "cannot_be_sent"
+)
 
-// isKept reports whether e is a kept text of account a.
-func (e *finalMessage) isKept(a *policy.Account) bool {
-	m, s := &e.message, &e.status
-	unmatchedLongText := len(m.Parts) > 0 && m.TemplateCode == "" && s.Attempt == 0 && s.Err == kept.Err
-	return kept.IsSingle(m) || a.KeepUnmatched && unmatchedLongText
+// A KeptText is a text that keep_unmatched has kept.
+type KeptText struct {
+	Number store.Number
+	// State is needs_template, can_be_sent or cannot_be_sent while the text waits. Afterwards, it is
+	// under_way, done, discarded or lost.
+	State  string
+	Reason string // for needs_template the matcher's, and otherwise a key of Result.Skipped, or ""
+	// Last is the copy, repeat or duplicate that stands for the text, or the text itself.
+	Last store.Number
+	// Duplicate is true if a later kept text is counted in place of this one. If that one waits, Successor
+	// is its number.
+	Duplicate bool
+	Successor store.Number
+	LostAt    time.Time
+
+	// These fields are empty if the text is deleted, or if its phone is forgotten.
+	Phone, Text string
+	AcceptedAt  time.Time
+
+	// These fields are set while the text waits.
+	Template, Variable string // the template that takes it, or that refuses the value of this variable
+	Err                string // of Last, if that is a copy or a repeat
+	Cost               billing.Amount
 }
 
-// keepTimes gives the copy of a kept text the client's schedule and validity. It returns the reason
-// to skip the text, or "".
-func (r *request) keepTimes(a *policy.Account, e *finalMessage, d *policy.Draft) string {
-	start := r.Node.Now()
-	if sendAt := store.FromMillis(e.message.SendAt); sendAt.After(start) {
-		start, d.SendAt = sendAt, sendAt
+// KeptTexts returns the kept texts of an account, the oldest first. If numbers are given, it returns
+// only the texts that have one of them as their Number or Last. It reads this node's state as it is.
+func (r *Repeater) KeptTexts(ctx context.Context, account string, only ...store.Number) ([]KeptText, error) {
+	req, err := r.newRequest(Options{})
+	p := r.Policy.Load()
+	if a := p.Accounts[account]; err != nil || a == nil || !a.KeepUnmatched {
+		return nil, err
 	}
-	if until := r.clientExpiry(a, &e.message); until != 0 {
-		if d.TTL = store.FromMillis(until).Sub(start); d.TTL <= 0 {
-			return skipTooLate
+	texts, err := req.keptList.Texts(ctx, p.Accounts[account], only...)
+	list := make([]KeptText, len(texts))
+	for i := 0; i < len(texts) && err == nil; i++ {
+		list[i], err = req.describe(p, &texts[i])
+	}
+	return list, err
+}
+
+func (r *request) describe(p *policy.Policy, t *keptlist.Text) (KeptText, error) {
+	k := KeptText{Number: t.Number, State: t.State, Reason: t.Reason, Last: t.Last, Duplicate: t.Duplicate, Successor: t.Successor, LostAt: t.LostAt}
+	if t.Reason == keptlist.Forgotten {
+		return k, nil
+	}
+	e := &finalMessage{number: t.Number}
+	var err error
+	if e.message, e.status, err = r.Node.Store.Lookup(t.Number); err == nil {
+		k.Phone, k.AcceptedAt = e.message.Phone, store.FromMillis(e.status.AcceptedAt)
+		k.Text = keptlist.Words(p.Accounts[e.message.Account], &e.message)
+	}
+	var last *finalMessage
+	if err == nil && t.State == keptlist.Waits {
+		last, err = r.lastOf(e, t)
+	}
+	if errors.Is(err, store.ErrNotFound) {
+		if err = nil; t.State == keptlist.Waits {
+			k.State, k.Reason = keptlist.Lost, skipPurged
 		}
 	}
-	return ""
-}
-
-// clientExpiry returns the end of the client's own validity_period, or 0. A long text stores the
-// earlier of that and the account's validity.
-func (r *request) clientExpiry(a *policy.Account, m *store.Message) int64 {
-	if len(m.Parts) == 0 || a.Validity == 0 {
-		return m.Expires
+	if last == nil {
+		return k, err
 	}
-	_, first, _ := r.Node.Store.Lookup(slices.Min(m.Parts)) // The parts are purged with their text.
-	if byAccount := max(m.SendAt, first.AcceptedAt) + a.Validity.Std().Milliseconds(); m.Expires > byAccount-timeSlack.Milliseconds() {
-		return 0
+	if !keptlist.MayBeKept(&last.message, &last.status) {
+		k.Err = cmp.Or(last.status.Err, policy.ErrCodeExpired)
 	}
-	return m.Expires
+	c, reason := r.copyOfKept(p, e, last, t)
+	k.State, k.Reason, k.Template, k.Cost = canBeSent, reason, c.copy.TemplateCode, c.cost
+	switch miss, ok := errors.AsType[*template.NoMatch](c.refusal); {
+	case ok:
+		k.State, k.Reason, k.Template, k.Variable = needsTemplate, miss.Reason.String(), miss.Code, miss.Variable
+	case c.refusal != nil && kept.IsSingle(&c.copy): // It is longer than all templates.
+		k.State, k.Reason = needsTemplate, template.NoTemplate.String()
+	case reason != "":
+		k.State = cannotBeSent
+	}
+	return k, nil
 }
 
-// isForgotten reports whether "smppctl forget" has named the phone since e was accepted.
-func (r *request) isForgotten(e *finalMessage) bool {
-	request, ok := r.Node.Store.Record(deadnumbers.SpaceForgotten, e.message.Phone)
-	return ok && e.status.AcceptedAt <= request.At
+// DiscardKept ends the wait of kept texts, and of their older duplicates. No resend sends them afterwards.
+// It returns how many of the given texts waited.
+func (r *Repeater) DiscardKept(ctx context.Context, account string, numbers []store.Number) (int, error) {
+	req, err := r.begin(ctx, Options{})
+	if err != nil {
+		return 0, fmt.Errorf("discard kept texts: %w", err)
+	}
+	a := r.Policy.Load().Accounts[account]
+	if a == nil {
+		return 0, policy.ErrUnknownAccount
+	}
+	return req.keptList.Discard(ctx, a, numbers)
 }
 
-// A templateUse is what remains of a message without its text. A long text may have no template.
-type templateUse struct{ account, phone, template string }
-
-// mayHaveErased reports whether an erased message may be the client's repeat of the kept text n, whose
-// copy is m. Texts are erased if the account was without the key for a while.
-func (r *repeats) mayHaveErased(n store.Number, m *store.Message) bool {
-	return max(r.erased[templateUse{m.Account, m.Phone, m.TemplateCode}], r.erased[templateUse{m.Account, m.Phone, ""}]) > n
+// listOfKept returns r.Kept, or a new list that knows no retention.
+func (r *Repeater) listOfKept() *keptlist.List {
+	if r.Kept != nil {
+		return r.Kept
+	}
+	return keptlist.New(r.Node, r.Policy, math.MaxInt64)
 }
 
-// A submit is a message of a client, with its times in Unix ms.
-type submit struct {
-	number             store.Number
-	acceptedAt, sendAt int64
+// judgeKept notes the current states of some kept texts.
+func (r *request) judgeKept(ctx context.Context, account string, numbers []store.Number) error {
+	a := r.Policy.Load().Accounts[account]
+	if a == nil || len(numbers) == 0 {
+		return nil
+	}
+	texts, err := r.keptList.Texts(ctx, a, numbers...)
+	for _, n := range numbers {
+		delete(r.kept, n)
+	}
+	for i := range texts {
+		r.kept[texts[i].Number] = &texts[i]
+	}
+	return err
 }
 
-func (e *finalMessage) submit() submit {
-	return submit{e.number, e.status.AcceptedAt, e.message.SendAt}
+// isUnmatched reports whether e is a kept text of account a, or a long one that would be without its code.
+func (e *finalMessage) isUnmatched(a *policy.Account) bool {
+	return kept.IsSingle(&e.message) || a.KeepUnmatched && keptlist.MayBeKept(&e.message, &e.status)
 }
 
-// repeats reports whether s repeats a scheduled submit of the same text. With another schedule, it is
-// another reminder.
-func (s submit) repeats(earlier submit) bool {
-	near := func(a, b int64) bool { return max(a-b, b-a) <= timeSlack.Milliseconds() }
-	sameSchedule := near(s.sendAt, earlier.sendAt) || near(s.sendAt-s.acceptedAt, earlier.sendAt-earlier.acceptedAt)
-	return s.number > earlier.number && (s.sendAt == 0 || sameSchedule)
+// keptCandidate returns the copy of an unmatched text, or the reason to skip it.
+func (r *request) keptCandidate(p *policy.Policy, e *finalMessage) (c *candidate, reason string, err error) {
+	t := r.kept[e.number]
+	switch {
+	case t == nil:
+		return nil, skipCode, nil
+	case t.State != keptlist.Waits:
+		return nil, cmp.Or(t.Reason, skipResent), nil
+	}
+	last, err := r.lastOf(e, t)
+	switch {
+	case errors.Is(err, store.ErrNotFound):
+		return nil, skipPurged, nil
+	case err != nil:
+		return nil, "", err
+	// A second click must not send a copy again that has failed since the page was shown.
+	case last.message.Resends != 0 && (!r.options.Copies || last.status.ChangedAt > r.options.EndedBy.UnixMilli()):
+		return nil, skipResent, nil
+	}
+	c, reason = r.copyOfKept(p, e, last, t)
+	return c, reason, nil
+}
+
+// lastOf returns the message t.Last. e is the text itself.
+func (r *request) lastOf(e *finalMessage, t *keptlist.Text) (*finalMessage, error) {
+	if t.Last == e.number {
+		return e, nil
+	}
+	m, s, err := store.LookupResult(r.Node.Store, t.Last)
+	if err != nil {
+		return nil, err
+	}
+	return &finalMessage{t.Last, m, s}, nil
+}
+
+// copyOfKept prepares the copy of a text that waits. If there is a reason, it must not be sent.
+func (r *request) copyOfKept(p *policy.Policy, e, last *finalMessage, t *keptlist.Text) (c *candidate, reason string) {
+	c, start := r.newCandidate(p, e), r.Node.Now()
+	c.draft.Resends = last.number
+	if e.hasOldRef(start) { // The client may use the ref for another message.
+		c.draft.Original, c.draft.Wants = nil, 0
+	}
+	if sendAt := store.FromMillis(e.message.SendAt); sendAt.After(start) {
+		start, c.draft.SendAt = sendAt, sendAt
+	}
+	if t.ValidUntil != 0 {
+		if c.draft.TTL = store.FromMillis(t.ValidUntil).Sub(start); c.draft.TTL <= 0 {
+			return c, skipTooLate
+		}
+	}
+	switch reason = cmp.Or(r.check(p, c), r.badNumber(p, &last.status)); {
+	case reason != "":
+	case e.status.Refused:
+		reason = skipRefused
+	case t.MaybeRepeated:
+		reason = skipMaybeResent
+	}
+	return c, reason
 }

@@ -7,6 +7,7 @@ import (
 
 	"smppbridge/bridge/accept"
 	"smppbridge/bridge/billing"
+	"smppbridge/bridge/internal/keptlist"
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/refusal"
 	"smppbridge/bridge/state"
@@ -18,6 +19,7 @@ type Repeater struct {
 	Node     *state.Node
 	Policy   *policy.Current
 	Acceptor *accept.Acceptor
+	Kept     *keptlist.List // may be nil
 }
 
 // Options holds the options of Resend and Redeliver.
@@ -27,7 +29,7 @@ type Options struct {
 	// messages that a dry run counted, pass the Result.EndedBy of that run. The zero value
 	// means the current time.
 	EndedBy time.Time `json:"ended_by,omitzero"`
-	Copies  bool      `json:"copies,omitempty"` // also resend the copies that an earlier Resend created
+	Copies  bool      `json:"copies,omitempty"` // also resend the failed copies of an earlier Resend, or their kept texts
 	// BadNumbers also resends the messages to numbers that are blocklisted or do not exist.
 	BadNumbers bool `json:"bad_numbers,omitempty"`
 }
@@ -64,6 +66,7 @@ const (
 	skipNoSuchNumber = "no_such_number"
 	skipTooLate      = "too_late"
 	skipForgotten    = "forgotten"
+	skipDiscarded    = "discarded"
 	skipNoReceipt    = "no_receipt"
 	skipQueued       = "queued"
 )
@@ -87,6 +90,7 @@ var skipSentences = map[string]string{
 	skipNoSuchNumber: "The number does not exist. Use --bad-numbers to try anyway.",
 	skipTooLate:      "The client's own validity_period of the kept text is over.",
 	skipForgotten:    "An operator has asked to forget the phone number.",
+	skipDiscarded:    "An admin has discarded the kept text.",
 	skipNoReceipt:    "The client requested no receipt for this result.",
 	skipQueued:       "The receipt still waits in the outbox.",
 }
@@ -107,10 +111,12 @@ type request struct {
 	options Options
 	result  Result
 	repeats repeats // only for Resend
+
+	keptList *keptlist.List
+	kept     map[store.Number]*keptlist.Text
 }
 
-// begin starts a request. It waits until this node has caught up with the leader. It then
-// reloads the policy and the list of paused traffic.
+// begin starts a request. It waits until this node has caught up with the leader.
 func (r *Repeater) begin(ctx context.Context, o Options) (*request, error) {
 	if err := r.Node.CatchUp(ctx); err != nil {
 		return nil, err
@@ -118,12 +124,18 @@ func (r *Repeater) begin(ctx context.Context, o Options) (*request, error) {
 	if r.Node.Store.ClusterVersion() < store.AgainVersion {
 		return nil, state.ErrTooOld
 	}
+	return r.newRequest(o)
+}
+
+// newRequest reloads the policy and the list of paused traffic.
+func (r *Repeater) newRequest(o Options) (*request, error) {
 	if o.EndedBy.IsZero() {
 		o.EndedBy = store.FromMillis(r.Node.Store.Clock())
 	}
 	_, err := r.Policy.LoadPauses()
 	result := Result{EndedBy: o.EndedBy, Skipped: map[string]int{}, Left: map[string]int{}}
-	return &request{Repeater: r, options: o, result: result}, errors.Join(err, r.Policy.Reload())
+	req := &request{Repeater: r, options: o, result: result, keptList: r.listOfKept(), kept: map[store.Number]*keptlist.Text{}}
+	return req, errors.Join(err, r.Policy.Reload())
 }
 
 // A finalMessage is a message that has reached its final state.

@@ -34,38 +34,40 @@ func keysOf(m *store.Message) (keys []smsKey) {
 }
 
 // repeats knows which texts were submitted again after the messages of a request. A client may do
-// so at any time, without a ref and outside its dedupe window.
+// so at any time, without a ref and outside its dedupe window. For kept texts, package keptlist knows that.
 type repeats struct {
 	scan store.MessageScan
 	// newest has the last message with each key that has not failed, or that has a copy.
 	newest map[smsKey]store.Number
 	// scheduled has the last time at which a message with the key was scheduled for the future.
 	scheduled map[smsKey]int64
-	// submits has the messages of both maps that are no copies. Only a scheduled copy needs them.
-	submits map[smsKey][]submit
-	// copies has the scheduled copies, each with the times of its kept text.
-	copies map[smsKey][]submit
-	// erased has the last message of a client that has not failed, and has lost its text.
-	erased map[templateUse]store.Number
 }
 
 // watchRepeats prepares to look for repeats of the given messages.
 func (r *request) watchRepeats(ctx context.Context, numbers []store.Number) error {
 	recipients, first := recipientSet{}, store.Number(math.MaxInt64)
+	unmatched := map[string][]store.Number{} // by account
 	for _, n := range numbers {
 		m, s, err := store.LookupResult(r.Node.Store, n)
 		if err = cmp.Or(ctx.Err(), err); err != nil && !errors.Is(err, store.ErrNotFound) {
 			return err
 		}
-		if err == nil && s.Ending != store.EndDelivered && m.Text+m.Params != "" {
+		a := r.Policy.Load().Accounts[m.Account]
+		switch {
+		case err != nil, a == nil:
+		case (&finalMessage{n, m, s}).isUnmatched(a):
+			unmatched[m.Account] = append(unmatched[m.Account], n)
+		case s.Ending != store.EndDelivered && m.Text+m.Params != "":
 			recipients.add(&m)
 			first = min(first, n)
 		}
 	}
-	r.repeats = repeats{
-		newest: map[smsKey]store.Number{}, scheduled: map[smsKey]int64{}, submits: map[smsKey][]submit{},
-		copies: map[smsKey][]submit{}, erased: map[templateUse]store.Number{}, scan: recipients.scan(first + 1),
+	for account, numbers := range unmatched {
+		if err := r.judgeKept(ctx, account, numbers); err != nil {
+			return err
+		}
 	}
+	r.repeats = repeats{newest: map[smsKey]store.Number{}, scheduled: map[smsKey]int64{}, scan: recipients.scan(first + 1)}
 	return r.readRepeats(ctx)
 }
 
@@ -112,11 +114,6 @@ func (r *request) noteRepeat(n store.Number) error {
 		return nil
 	case hasFailed(s.Ending) && !s.Resent:
 		return nil
-	case m.Resends == 0 && m.Text+m.Params == "":
-		r.repeats.erased[templateUse{m.Account, m.Phone, m.TemplateCode}] = n
-		return nil
-	case m.Resends != 0 && m.SendAt != 0:
-		return r.noteScheduledCopy(n, &m)
 	}
 	keys := keysOf(&m)
 	if a := r.Policy.Load().Accounts[m.Account]; a != nil && len(m.Parts) > 0 {
@@ -125,9 +122,6 @@ func (r *request) noteRepeat(n store.Number) error {
 		}
 	}
 	for _, key := range keys {
-		if m.Resends == 0 {
-			r.repeats.submits[key] = append(r.repeats.submits[key], submit{n, s.AcceptedAt, m.SendAt})
-		}
 		if m.SendAt > r.Node.Now().UnixMilli() {
 			r.repeats.scheduled[key] = s.AcceptedAt
 		} else {
@@ -137,23 +131,10 @@ func (r *request) noteRepeat(n store.Number) error {
 	return nil
 }
 
-// noteScheduledCopy lets the copy n stand only for the kept texts with the schedule of its original.
-func (r *request) noteScheduledCopy(n store.Number, m *store.Message) error {
-	original, s, err := r.Node.Store.Lookup(m.Resends)
-	if err != nil && !errors.Is(err, store.ErrNotFound) {
-		return err
-	}
-	for _, key := range append(keysOf(m), keysOf(&original)...) {
-		r.repeats.copies[key] = append(r.repeats.copies[key], submit{n, s.AcceptedAt, m.SendAt})
-	}
-	return nil
-}
-
 // noteCandidate makes the older messages of a request repeats of c.
 func (r *repeats) noteCandidate(c *candidate) {
-	for _, key := range c.keys {
-		r.submits[key] = append(r.submits[key], c.original.submit())
-		if c.draft.SendAt.IsZero() {
+	if c.draft.SendAt.IsZero() {
+		for _, key := range c.keys() {
 			r.newest[key] = c.original.number
 		}
 	}
@@ -163,14 +144,7 @@ func (r *repeats) noteCandidate(c *candidate) {
 // original failed is another reminder, not a repeat.
 func (r *repeats) has(c *candidate) bool {
 	e := c.original
-	isRepeat := func(s submit) bool { return s.repeats(e.submit()) }
-	return slices.ContainsFunc(c.keys, func(key smsKey) bool {
-		switch {
-		case slices.ContainsFunc(r.copies[key], isRepeat):
-			return true
-		case !c.draft.SendAt.IsZero():
-			return slices.ContainsFunc(r.submits[key], isRepeat)
-		}
+	return slices.ContainsFunc(c.keys(), func(key smsKey) bool {
 		return r.newest[key] > e.number || r.scheduled[key] >= e.status.ChangedAt
 	})
 }

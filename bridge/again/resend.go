@@ -58,10 +58,15 @@ func (r *request) plan(ctx context.Context, numbers []store.Number) (backlogs []
 	if err := r.watchRepeats(ctx, numbers); err != nil {
 		return nil, err
 	}
-	byAccount := map[string]*backlog{}
+	byAccount, copied := map[string]*backlog{}, map[store.Number]bool{}
 	for _, n := range slices.Backward(slices.Sorted(slices.Values(numbers))) {
 		c, err := r.candidate(n)
+		if c != nil && copied[c.draft.Resends] { // It is a kept text, and a newer message stands for it.
+			r.result.Skipped[skipResent]++
+			continue
+		}
 		if c != nil {
+			copied[c.draft.Resends] = true
 			r.repeats.noteCandidate(c)
 		}
 		switch err = cmp.Or(err, ctx.Err()); {
@@ -71,10 +76,10 @@ func (r *request) plan(ctx context.Context, numbers []store.Number) (backlogs []
 		case r.options.DryRun:
 			r.result.add(c)
 		default:
-			b := byAccount[c.account]
+			b := byAccount[c.copy.Account]
 			if b == nil {
-				b = &backlog{account: c.account, due: time.Now(), progress: time.Now()}
-				byAccount[c.account], backlogs = b, append(backlogs, b)
+				b = &backlog{account: c.copy.Account, due: time.Now(), progress: time.Now()}
+				byAccount[c.copy.Account], backlogs = b, append(backlogs, b)
 			}
 			b.numbers = append(b.numbers, n)
 		}
@@ -130,7 +135,8 @@ func (r *request) submitNext(ctx context.Context, b *backlog) error {
 // checks again that each message may be resent. It returns the messages that exceed a limit,
 // and the name of that limit.
 func (r *request) submit(ctx context.Context, account string, numbers []store.Number) (over []store.Number, limit string, err error) {
-	if err := cmp.Or(r.Node.CatchUp(ctx), r.readRepeats(ctx)); err != nil {
+	kept := slices.DeleteFunc(slices.Clone(numbers), func(n store.Number) bool { return r.kept[n] == nil })
+	if err := cmp.Or(r.Node.CatchUp(ctx), r.readRepeats(ctx), r.judgeKept(ctx, account, kept)); err != nil {
 		return nil, "", err
 	}
 	var copies []*candidate
@@ -151,7 +157,7 @@ func (r *request) submit(ctx context.Context, account string, numbers []store.Nu
 	for i, res := range results {
 		switch {
 		case res.OverLimit:
-			over, limit = append(over, drafts[i].Resends), refusal.Of(res.Err).Name
+			over, limit = append(over, copies[i].original.number), refusal.Of(res.Err).Name
 		case res.Err != nil:
 			r.result.Skipped[refusal.Of(res.Err).Name]++
 		case res.Duplicate:

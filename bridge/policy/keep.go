@@ -3,6 +3,7 @@ package policy
 import (
 	"cmp"
 	"errors"
+	"slices"
 	"time"
 	"unicode/utf8"
 
@@ -19,6 +20,9 @@ const keepVersion = 9
 
 // maxKeptLength is the length of Alibaba Cloud's longest template, in characters.
 const maxKeptLength = 500
+
+// curedByTemplate has the reasons that a template for the text's own wording can end.
+var curedByTemplate = []template.Reason{template.NoTemplate, template.VariableRefused, template.BadCharacter, template.FallbackRefused}
 
 // A keepableError is the refusal of a text that lacks only a template. The message has the text. The
 // checks of its other fields and its destination are still to come.
@@ -44,14 +48,10 @@ func (a *Account) keepText(msg *store.Message, n namedContent, err error) bool {
 		_, err = a.with(a.TemplateSet, len(refused.text)).findTemplate(refused.text, n) // for the signature
 	}
 	miss, ok := errors.AsType[*template.NoMatch](err)
-	if !ok || miss.Reason != template.NoTemplate && miss.Reason != template.VariableRefused {
+	if !ok || !slices.Contains(curedByTemplate, miss.Reason) {
 		return false
 	}
-	nearest := cmp.Or(a.templateByCode[miss.Code], &Template{})
-	if nearest.ClassRules.Urgent || kept.MayBeCode(nearest.Class, nearest.ClassRules, refused.text, nearest.Text) {
-		return false
-	}
-	if _, _, givesCode := template.FindCode(refused.text); givesCode { // Its template would be one for codes.
+	if nearest := cmp.Or(a.templateByCode[miss.Code], &Template{}); kept.HasCode(refused.text, nearest.Template, nearest.ClassRules) {
 		return false
 	}
 	msg.Text, msg.SignName = refused.text, n.sign

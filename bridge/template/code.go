@@ -41,6 +41,9 @@ func FindCode(text string) (from, to int, found bool) {
 
 // MentionsCode reports whether a text has a word for a one-time code, with or without the code.
 func MentionsCode(text string) bool {
+	if !containsAny(strings.ToUpper(text), "码", "碼", "口令", "CODE", "PASSWORD", "PIN", "OTP") { // The expressions are slow.
+		return false
+	}
 	return codeName.MatchString(text) || ambiguousName.MatchString(text) && !otherCodes.MatchString(lowerASCII(text))
 }
 

@@ -51,7 +51,7 @@ func groupCommands(root *cobra.Command) {
 	for _, group := range []struct{ title, commands string }{
 		{"Set up:", "init doctor config policy account import template signature price notify hash-password key"},
 		{"Log in and manage users:", "login logout user"},
-		{"Send:", "send resend redeliver"},
+		{"Send:", "send resend redeliver kept"},
 		{"Watch:", "status problems top accounts binds routes"},
 		{"Find and count messages:", "find where count compare bill incoming reconcile"},
 		{"Investigate problems:", "trace loglevel uncertain outcomes audit"},

@@ -113,7 +113,7 @@ func newRoot() *cobra.Command {
 	root.AddCommand(sendcmd.NewSend())
 	root.AddCommand(watchcmd.NewStatus(), watchcmd.NewProblems(), watchcmd.NewTop(), watchcmd.NewAccounts(), watchcmd.NewBinds(), watchcmd.NewRoutes())
 	root.AddCommand(findcmd.NewFind(), findcmd.NewWhere(), findcmd.NewCount(), findcmd.NewCompare(), findcmd.NewBill(), findcmd.NewIncoming(),
-		findcmd.NewReconcile(), findcmd.NewJournal(), findcmd.NewResend(), findcmd.NewRedeliver(), findcmd.NewForget())
+		findcmd.NewReconcile(), findcmd.NewJournal(), findcmd.NewResend(), findcmd.NewRedeliver(), findcmd.NewKept(), findcmd.NewForget())
 	root.AddCommand(investigatecmd.NewTrace(), investigatecmd.NewLogLevel(), investigatecmd.NewUncertain(), investigatecmd.NewOutcomes(),
 		investigatecmd.NewAuditLog())
 	root.AddCommand(pausecmd.NewPause(), pausecmd.NewResume(), pausecmd.NewPauses(), pausecmd.NewCancel())

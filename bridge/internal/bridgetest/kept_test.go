@@ -117,6 +117,7 @@ func TestWhatIsKept(t *testing.T) {
 	inPayload := func(m *smpp.SubmitSM) {
 		m.TLVs, m.ShortMessage = m.TLVs.With(smpp.TagMessagePayload, m.ShortMessage), ""
 	}
+	const frame = `- {code: SMS_ANY, class: notice, text: "通知：${text}"}`
 	const abroad = `- {code: SMS_OUT, class: notice, numbers: international, text: "Hello ${n}"}`
 	for _, tt := range []struct {
 		name, keys, templates, text string
@@ -135,7 +136,10 @@ func TestWhatIsKept(t *testing.T) {
 		{name: "a parcel's code", text: "您的取件码为4821", kept: true},
 		{name: "a value for an urgent class", text: "机房甲告警"},
 		{name: "a value for a short validity", text: "请到甲号窗口"},
-		{name: "a bad character", templates: labTemplate, text: "报告【7】已出，请查收"},
+		{name: "a bad character", templates: labTemplate, text: "报告【7】已出，请查收", kept: true},
+		{name: "an address for the fallback", keys: "fallback_template: SMS_ANY", templates: frame, text: "见 bill.example.com", kept: true},
+		{name: "a promotion for the fallback", keys: "fallback_template: SMS_ANY", templates: frame, text: "全场五折，拒收请回复R", kept: true},
+		{name: "a code for the fallback", keys: "fallback_template: SMS_ANY", templates: frame, text: "登录验证码482913"},
 		{name: "an unknown signature", text: "【别家】" + labText},
 		{name: "no text", text: ""},
 		{name: "a bad number", text: labText, change: toPhone("abc")},

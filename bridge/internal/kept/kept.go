@@ -55,3 +55,13 @@ func MayBeCode(class string, rules configs.Class, words ...string) bool {
 	}
 	return slices.ContainsFunc(words, template.MentionsCode)
 }
+
+// HasCode reports whether an unmatched text may be a one-time code, so that it must not be kept. The
+// template, which may be empty, is the one that refuses a value of the text.
+func HasCode(text string, nearest configs.Template, rules configs.Class) bool {
+	if rules.Urgent || MayBeCode(nearest.Class, rules, text, nearest.Text) {
+		return true
+	}
+	_, _, givesCode := template.FindCode(text) // Its template would be one for codes.
+	return givesCode
+}

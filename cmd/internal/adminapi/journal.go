@@ -44,7 +44,8 @@ type Message struct {
 	// same phone.
 	CauseEnded bool `json:"cause_ended,omitempty"`
 	// Repeat says how an expired or rejected message can be sent again. It is empty if that is unknown.
-	Repeat string `json:"repeat,omitempty"`
+	Repeat string       `json:"repeat,omitempty"`
+	Kept   *KeptMessage `json:"kept,omitempty"`
 	// SameID lists the other messages with this message_id. They are the other destinations of
 	// one request, or messages of accounts with another id format.
 	SameID []journal.Record `json:"same_id,omitempty"`

@@ -57,7 +57,11 @@ var (
 	ResendMessages = define[AgainRequest, Again](Spec{Pattern: "POST /v1/messages/resend", ID: "resendMessages", Role: Operate, Audit: UnlessDryRun, Timeout: NoTimeout,
 		Limited: Filtered, Summary: "Send messages again. At least one filter is required."})
 	SendKept = define[KeptRequest, Kept](Spec{Pattern: "POST /v1/accounts/{id}/kept", ID: "sendKept", Role: Operate, Audit: UnlessDryRun, Timeout: NoTimeout,
-		Limited: AccountInPath, Summary: "Send the texts that keep_unmatched has kept, if they have a template now"})
+		Limited: AccountInPath, MaxBody: MaxKeptBody, Summary: "Send the texts that keep_unmatched has kept, if they have a template now"})
+	ListKept = define[KeptQuery, KeptList](Spec{Pattern: "POST /v1/accounts/{id}/kept/list", ID: "listKept", Role: Operate, Unmasked: Admin, Audit: Searches, Timeout: time.Minute,
+		Limited: AccountInPath, MaxBody: MaxKeptBody, Compact: true, Summary: `List the kept texts that still wait, by wording. "unmasked" requires the role admin.`})
+	DiscardKept = define[DiscardRequest, Discarded](Spec{Pattern: "POST /v1/accounts/{id}/kept/discard", ID: "discardKept", Role: Admin, Timeout: time.Minute,
+		MaxBody: MaxKeptBody, Required: "numbers", Summary: "Discard kept texts and their older duplicates, so that they are never sent"})
 	RedeliverReceipts = define[AgainRequest, Again](Spec{Pattern: "POST /v1/messages/redeliver", ID: "redeliverReceipts", Role: Operate, Audit: UnlessDryRun, Timeout: NoTimeout,
 		Limited: Filtered, Summary: "Deliver receipts again. At least one filter is required."})
 	ForgetPhone = define[forget.Request, forget.Result](Spec{Pattern: "POST /v1/messages/forget", ID: "forgetPhone", Role: Admin, Audit: UnlessDryRun, Timeout: NoTimeout,

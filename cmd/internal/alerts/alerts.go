@@ -39,6 +39,8 @@ type Alert struct {
 	// Symptom names an alert that comes and goes with the traffic while this one lasts.
 	Symptom string
 	Effect  Effect
+	// CountsKept is true if kept texts can raise the problem. The console shows one line for them.
+	CountsKept bool
 
 	Page    string // the console's page for a problem of the cluster (default: /accounts)
 	Cure    Cure

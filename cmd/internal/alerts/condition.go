@@ -203,12 +203,17 @@ func (c *Condition) Holds(value, base float64) bool {
 
 // Problem describes an object that meets the condition. The start is zero if it is unknown.
 func (c *Condition) Problem(object string, value float64, start time.Time) adminapi.Problem {
+	return c.ProblemWithBase(object, value, 0, start)
+}
+
+// ProblemWithBase is like Problem, for a sentence that may also name the base.
+func (c *Condition) ProblemWithBase(object string, value, base float64, start time.Time) adminapi.Problem {
 	en, zh := wording.Languages()[wording.English], wording.Languages()["zh"]
 	next := "next." + cmp.Or(c.Next, c.Name)
 	p := adminapi.Problem{
 		Name: c.FullName(), Severity: adminapi.SeverityWarning, Kind: c.About, Object: object, Since: start, Value: value,
-		English: c.sentence(en, object, value), NextEnglish: en.Text(next, object),
-		Chinese: c.sentence(zh, object, value), NextChinese: zh.Text(next, object),
+		English: c.sentence(en, object, value, base), NextEnglish: en.Text(next, object),
+		Chinese: c.sentence(zh, object, value, base), NextChinese: zh.Text(next, object),
 	}
 	if c.Serious {
 		p.Severity = adminapi.SeveritySerious
@@ -228,7 +233,17 @@ func (c *Condition) Quieted(p adminapi.Problem) adminapi.Problem {
 	return p
 }
 
-func (c *Condition) sentence(words *wording.Language, object string, value float64) string {
+// WhileKeeping returns a problem of c for an account with keep_unmatched. Its kept texts count like refused
+// ones, so the sentence must not call them refused.
+func (c *Condition) WhileKeeping(p adminapi.Problem) adminapi.Problem {
+	all, key := wording.Languages(), "kept.problem."+c.Name+"."+p.Severity
+	if all[wording.English].Word(key, "") != "" {
+		p.English, p.Chinese = all[wording.English].Text(key, p.Object), all["zh"].Text(key, p.Object)
+	}
+	return p
+}
+
+func (c *Condition) sentence(words *wording.Language, object string, value, base float64) string {
 	key := cmp.Or(c.Words, strings.TrimSuffix(c.Name+"."+c.Variant, "."))
 	if c.WordsFor != nil {
 		key = c.WordsFor(value)
@@ -239,7 +254,7 @@ func (c *Condition) sentence(words *wording.Language, object string, value float
 	}
 	whole := func(v float64) string { return fmt.Sprint(int64(v)) }
 	return strings.NewReplacer(
-		"{object}", object, "{count}", whole(value), "{percent}", fmt.Sprintf("%.1f", 100*value),
+		"{object}", object, "{count}", whole(value), "{base}", whole(base), "{percent}", fmt.Sprintf("%.1f", 100*value),
 		"{ms}", whole(1000*value), "{minutes}", whole(value/60), "{hours}", whole(value/3600), "{MiB}", whole(value/(1<<20)),
 		"{time}", wording.FormatTime(time.Unix(int64(value), 0), "2006-01-02 15:04"),
 	).Replace(strings.TrimSpace(words.Text("problem."+key, inserts...)))

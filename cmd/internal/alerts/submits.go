@@ -44,7 +44,7 @@ var submitAlerts = []*Alert{{
 	},
 }, {
 	Name: "TextsUnmatched", About: adminapi.KindAccount, Wait: 15 * time.Minute,
-	Cure: AddTemplates,
+	Cure: AddTemplates, CountsKept: true,
 	Conditions: []*Condition{{
 		Value: increase("bridge_unmatched_total", 15),
 		Base:  increase("bridge_submits_total", 15), Test: ShareAbove, Limit: 0.05,
@@ -57,15 +57,15 @@ var submitAlerts = []*Alert{{
 	},
 }, {
 	Name: "TextsKept", About: adminapi.KindAccount,
-	Ends: WithState, Cure: SendKept,
-	Conditions: []*Condition{{Value: gauge("bridge_kept_texts_deletion_timestamp_seconds")}},
+	Ends: WithState, Cure: SendKept, CountsKept: true,
+	Conditions: []*Condition{{Value: gauge("bridge_kept_texts_deletion_timestamp_seconds"), Base: gauge("bridge_kept_texts")}},
 	Prometheus: Rule{
 		Expr:    `min by (account) (smppbridge_bridge_kept_texts_deletion_timestamp_seconds > 0)`,
-		Summary: "{{ $labels.account }} has kept texts that are not sent. The oldest is deleted at {{ $value | humanizeTimestamp }}.",
+		Summary: "{{ $labels.account }} has kept texts that are not sent. The first is lost at {{ $value | humanizeTimestamp }}.",
 	},
 }, {
 	Name: "AccountRefused", About: adminapi.KindAccount, Serious: true, Wait: 2 * time.Minute, Keep: 5 * time.Minute,
-	Cure: SeeRefusals,
+	Cure: SeeRefusals, CountsKept: true,
 	Ends: WithSuccess,
 	Conditions: []*Condition{{
 		Variant: "long",

@@ -56,6 +56,9 @@ func (l *Language) Summarize(m journal.Record, live adminapi.Message, now time.T
 	case m.State == journal.StateWaiting && live.Waits != nil:
 		s.explainWaits(l, live, now)
 	}
+	if live.Kept != nil {
+		s.explainKept(l, m, live.Kept, accepted)
+	}
 	for _, reason := range live.WaitedFor {
 		s.Details = append(s.Details, l.Word("message.waited."+reason, reason))
 	}

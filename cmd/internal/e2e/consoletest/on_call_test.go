@@ -103,12 +103,6 @@ func TestPhoneFindsExplainsExportsAndSeesCosts(t *testing.T) {
 func TestPhoneChecksTheClusterSeesWhyARouteIsDownAndPauses(t *testing.T) {
 	b, nodes := chinesePhone(t), startCluster(t)
 	n := nodes[0]
-	simulate := func(method, faults string) {
-		req, _ := http.NewRequest(method, "http://"+n.Addr("simulator")+"/sim/faults", strings.NewReader(faults))
-		resp, err := http.DefaultClient.Do(req)
-		must(t, err)
-		must(t, resp.Body.Close())
-	}
 	send := func() {
 		n.ctl("send", "--addr", n.Addr("SMPP"), "--system-id", "test", "--to", customerPhone, "--text", "hello", "--wait", "0s")
 	}
@@ -120,7 +114,7 @@ func TestPhoneChecksTheClusterSeesWhyARouteIsDownAndPauses(t *testing.T) {
 			return nil
 		})
 	}
-	simulate("PUT", `[{"kind":"business","code":"isv.AMOUNT_NOT_ENOUGH"}]`)
+	n.setFaults(`[{"kind":"business","code":"isv.AMOUNT_NOT_ENOUGH"}]`)
 	send()
 	problems("余额不足")
 	b.open(n.console())
@@ -133,7 +127,7 @@ func TestPhoneChecksTheClusterSeesWhyARouteIsDownAndPauses(t *testing.T) {
 	b.see(".verdict", "3 个节点")
 	b.fits()
 
-	simulate("DELETE", "")
+	n.setFaults("[]")
 	send()
 	problems("recovered_at")
 	b.follow("nav a", "账号")
@@ -148,4 +142,12 @@ func TestPhoneChecksTheClusterSeesWhyARouteIsDownAndPauses(t *testing.T) {
 		t.Error("the problem is still red after its recovery")
 	}
 	b.fits()
+}
+
+// setFaults replaces the simulator's faults with a list in JSON.
+func (n *node) setFaults(faults string) {
+	req, _ := http.NewRequest(http.MethodPut, "http://"+n.Addr("simulator")+"/sim/faults", strings.NewReader(faults))
+	resp, err := http.DefaultClient.Do(req)
+	must(n.t, err)
+	must(n.t, resp.Body.Close())
 }

@@ -36,7 +36,7 @@ problem.LogDiskNearlyFull: ["The disk for the message log of node {object} has o
 problem.SubmitsRefused.row: ["At least {count} submits in a row were refused because the bridge is full or cannot store them", "已连续至少 {count} 条提交因队列已满或无法保存而被拒绝"]
 problem.SubmitsRefused: ["{percent}% of submits are refused because the bridge is full or cannot store them", "{percent}% 的提交因队列已满或无法保存而被拒绝"]
 problem.TextsUnmatched: ["{object}: {percent}% of the submits match no template, or have wrong values for it", "{object}：{percent}% 的短信没有匹配的模板，或变量取值有误"]
-problem.TextsKept: ["{object}: texts without a template are kept and not sent. The oldest is deleted at {time} (UTC+8)", "{object}：有短信因没有模板而暂存，尚未发出。最早的一条将于 {time}（北京时间）删除"]
+problem.TextsKept: ["{object}: kept texts still wait to be sent: {base}. The first is lost at {time} (UTC+8)", "{object}：有 {base} 条暂存短信尚未发出，最早将于 {time}（北京时间）失效"]
 problem.AccountRefused.past: ["{object} submits successfully, but many messages were refused for their texts, fields or numbers in the last 24 hours", "{object} 目前可以正常提交，但最近 24 小时内有多条短信因内容、字段或号码有误被拒绝"]
 problem.AccountRefused.long: ["{object}: {count} of the latest long texts were accepted but not sent, because they match no template", "{object}：最近有 {count} 条长短信已受理，但因没有匹配的模板而未发送"]
 problem.AccountRefused.texts: ["{object}: {count} of the latest submits match no template, or have wrong values for it", "{object}：最近有 {count} 条短信因没有匹配的模板或变量取值有误被拒绝"]

@@ -60,6 +60,8 @@ audit.action.POST messages/refused: ["Find refused messages", "查找被拒绝�
 audit.action.POST messages/redeliver: ["Send receipts again", "重发回执"]
 audit.action.POST messages/resend: ["Send failed messages again", "重发失败短信"]
 audit.action.POST accounts/{id}/kept: ["Send kept texts", "补发暂存短信"]
+audit.action.POST accounts/{id}/kept/list: ["Read kept texts", "查看暂存短信"]
+audit.action.POST accounts/{id}/kept/discard: ["Discard kept texts", "丢弃暂存短信"]
 audit.action.POST messages/forget: ["Erase a phone number", "删除号码的记录"]
 audit.action.apply policy file: ["Apply the policy file", "应用策略文件"]
 audit.action.POST accounts/{id}/keys: ["Create an account key", "创建账号密钥"]

@@ -107,5 +107,6 @@ again.skip.other_number: ["the current policy reads a different phone number", "
 again.skip.maybe_resent: ["a later message to the phone, whose text is erased, may be the same", "此后发往该号码的短信可能与它相同，但内容已清除，无法核对"]
 again.skip.too_late: ["the client's own validity period is over", "已超过客户端指定的有效期"]
 again.skip.forgotten: ["the phone number was forgotten on request", "该号码已按要求删除"]
+again.skip.discarded: ["an admin has discarded the kept text", "管理员已丢弃这条暂存短信"]
 again.skip.no_receipt: ["the client requested no receipt", "客户端未请求回执"]
 again.skip.queued: ["the receipt still waits for the client", "回执仍在等待推送"]

@@ -47,7 +47,6 @@ import (
 	"smppbridge/cmd/smppbridged/internal/access"
 	"smppbridge/cmd/smppbridged/internal/audit"
 	"smppbridge/cmd/smppbridged/internal/drain"
-	"smppbridge/cmd/smppbridged/internal/kept"
 	"smppbridge/cmd/smppbridged/internal/loglevel"
 	"smppbridge/cmd/smppbridged/internal/lookup"
 	"smppbridge/cmd/smppbridged/internal/notify"
@@ -94,7 +93,6 @@ type Server struct {
 	Refused       *refused.Log
 	Tally         *refusals.Tally
 	Unmatched     *unmatched.Recorder
-	Kept          *kept.Index
 	Uploads       *upload.Service
 	Tracer        *smpptrace.Recorder
 	Messages      lookup.Messages
@@ -147,6 +145,8 @@ func (s *Server) Routes() *http.ServeMux {
 	handle(m, adminapi.CountRefused, s.countRefused)
 	handle(m, adminapi.ResendMessages, s.resend)
 	handle(m, adminapi.SendKept, s.sendKept)
+	handle(m, adminapi.ListKept, s.listKept)
+	handle(m, adminapi.DiscardKept, s.discardKept)
 	handle(m, adminapi.RedeliverReceipts, s.redeliver)
 	handle(m, adminapi.ForgetPhone, s.forget)
 	handle(m, adminapi.CancelMessages, s.cancel)

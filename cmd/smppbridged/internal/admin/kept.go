@@ -8,30 +8,77 @@ import (
 	"smppbridge/bridge/again"
 	"smppbridge/bridge/policy"
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/smppbridged/internal/kept"
 	"smppbridge/configs"
+	"smppbridge/store"
 )
 
-// sendKept resends an account's kept texts. It selects them in the state, so it needs no journal.
+// These operations select the kept texts in the state, so they need no journal.
+
+// keptTexts returns the kept texts of the account in the path, as the leader knows them.
+func (s *Server) keptTexts(r request, only ...store.Number) ([]again.KeptText, error) {
+	if err := s.checkKeeping(r); err != nil {
+		return nil, err
+	}
+	if err := s.Cluster.Sync(r.Context()); err != nil {
+		return nil, err
+	}
+	return s.Bridge.Again.KeptTexts(r.Context(), r.PathValue("id"), only...)
+}
+
+func (s *Server) checkKeeping(r request) error {
+	accounts := s.Policy().Accounts
+	at := slices.IndexFunc(accounts, func(a configs.Account) bool { return a.SystemID == r.PathValue("id") })
+	if at < 0 {
+		return policy.ErrUnknownAccount
+	}
+	if !accounts[at].KeepUnmatched { // Its long texts would be resent without the rules for kept ones.
+		return adminapi.Refuse(http.StatusConflict, "the account has no keep_unmatched: set the key to send the texts that it has kept")
+	}
+	return nil
+}
+
+func (s *Server) listKept(r request, q adminapi.KeptQuery) (out adminapi.KeptList, err error) {
+	texts, err := s.keptTexts(r, q.Numbers...)
+	if err != nil {
+		return out, err
+	}
+	endedBy := store.FromMillis(s.Store.Clock())
+	out, err = kept.List(texts, q, s.Policy().Templates, s.Cluster.Now())
+	out.EndedBy = endedBy
+	return out, err
+}
+
 func (s *Server) sendKept(r request, req adminapi.KeptRequest) (out adminapi.Kept, err error) {
 	ctx, cancel := context.WithCancel(r.Context())
 	defer cancel()
 	defer s.atEnd(cancel)()
-	accounts := s.Policy().Accounts
-	at := slices.IndexFunc(accounts, func(a configs.Account) bool { return a.SystemID == r.PathValue("id") })
-	if at < 0 {
-		return out, policy.ErrUnknownAccount
-	}
-	if !accounts[at].KeepUnmatched { // Its long texts would be resent without the rules for kept ones.
-		return out, adminapi.Refuse(http.StatusConflict, "the account has no keep_unmatched: set the key to send the texts that it has kept")
-	}
-	if err := s.Cluster.Sync(ctx); err != nil {
-		return out, err
-	}
-	numbers, summary, err := s.Kept.Find(ctx, &accounts[at], req.Since)
+	texts, err := s.keptTexts(r)
 	if err != nil {
 		return out, err
 	}
-	out.Unsent, out.DeletedAt = summary.Unsent, summary.DeletedAt
-	out.Result, err = s.Bridge.Again.Resend(ctx, numbers, again.Options{DryRun: req.DryRun, EndedBy: req.EndedBy})
+	var numbers []store.Number
+	slices.Sort(req.Numbers)
+	for _, t := range texts {
+		_, named := slices.BinarySearch(req.Numbers, t.Number)
+		if (named || req.Numbers == nil) && !t.AcceptedAt.Before(req.Since) {
+			numbers = append(numbers, t.Number)
+		}
+	}
+	counted := kept.Count(texts)
+	out.Unsent, out.DeletedAt = counted.Waiting, counted.LostAt
+	out.Result, err = s.Bridge.Again.Resend(ctx, numbers, again.Options{DryRun: req.DryRun, EndedBy: req.EndedBy, Copies: true})
+	return out, err
+}
+
+func (s *Server) discardKept(r request, req adminapi.DiscardRequest) (out adminapi.Discarded, err error) {
+	if err := s.checkKeeping(r); err != nil {
+		return out, err
+	}
+	if len(req.Numbers) == 0 {
+		return out, badRequest("numbers must name at least one kept text")
+	}
+	out.Count, err = s.Bridge.Again.DiscardKept(r.Context(), r.PathValue("id"), req.Numbers)
+	s.Log.InfoContext(r.Context(), "kept texts discarded", "system_id", r.PathValue("id"), "count", out.Count, "err", err)
 	return out, err
 }

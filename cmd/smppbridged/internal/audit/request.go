@@ -15,6 +15,7 @@ import (
 
 	"smppbridge/bridge/provider"
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/store"
 )
 
 // maxField limits each field of an audit entry, in bytes. The whole entry then fits in
@@ -30,7 +31,7 @@ var (
 		version base summary first for end_waiting protocol mainland step accounts all_accounts
 		account system_id any_system_id template templates keep_otp route class sign signature signatures prices state err code id ref
 		same_phone slower receipt since before phone mistyped number add remove
-		now ended_by copies bad_numbers by steps limit dry_run unmasked settings draft undo`)
+		numbers now ended_by copies bad_numbers by steps limit dry_run unmasked settings draft undo`)
 	recordedParameters = strings.Fields(`account day file full all expect seconds limit column sheet download`)
 )
 
@@ -122,6 +123,11 @@ func show(key string, value any) string {
 		return ""
 	case time.Time:
 		return v.Format(time.RFC3339Nano)
+	case []store.Number:
+		if len(v) == 0 {
+			return ""
+		}
+		return fmt.Sprintf("%s..%s(%d)", slices.Min(v), slices.Max(v), len(v))
 	case []string:
 		if key == "add" || key == "remove" {
 			return phones(v...)

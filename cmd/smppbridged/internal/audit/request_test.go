@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/store"
 )
 
 // excused says why an entry omits a field or a parameter.
@@ -82,7 +83,7 @@ func fill(t *testing.T, v reflect.Value) {
 		return
 	}
 	for _, example := range []any{true, "x", 7, []string{"x"}, map[string]string{"x": "x"}, time.Unix(1, 0),
-		adminapi.TemplateChoices{{Template: "x"}}, []adminapi.DraftPlace{{To: 1}}} {
+		adminapi.TemplateChoices{{Template: "x"}}, []adminapi.DraftPlace{{To: 1}}, []store.Number{7}} {
 		if x := reflect.ValueOf(example); x.CanConvert(v.Type()) {
 			v.Set(x.Convert(v.Type()))
 			return

@@ -2,7 +2,6 @@ package console
 
 import (
 	"cmp"
-	"maps"
 	"net/http"
 	"slices"
 	"time"
@@ -12,11 +11,7 @@ import (
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/policytext"
 	"smppbridge/configs"
-	"smppbridge/store/journal"
 )
-
-// keptAges are the ages up to which the admin can choose to send kept texts.
-var keptAges = []time.Duration{time.Hour, 6 * time.Hour, 24 * time.Hour, 72 * time.Hour, 7 * 24 * time.Hour, 30 * 24 * time.Hour}
 
 // A keepStep offers the key keep_unmatched, or shows that it is set.
 type keepStep struct {
@@ -52,11 +47,13 @@ func setKeepUnmatched(r *request) error {
 
 // A keptOffer is the data for the HTML template "kept-offer".
 type keptOffer struct {
-	adminapi.Kept
-	Account, URL, ListURL string
-	CountedAt             string
-	Choices               []keptChoice // each includes the ones before it
-	Notes                 []string
+	adminapi.KeptList
+	Account, URL string
+	CountedAt    string
+	Here         bool // the page has the list of the texts
+	Sendable     int
+	Choices      []keptChoice // each includes the ones before it
+	Ended        []string     // counts the texts that no longer wait
 }
 
 // A keptChoice is a button that sends the matching texts up to an age.
@@ -67,51 +64,35 @@ type keptChoice struct {
 }
 
 // offerKept counts the account's kept texts that would be sent now.
-func offerKept(r *request, id string) (o keptOffer, err error) {
-	if o.Kept, err = callKept(r, r, id, adminapi.KeptRequest{DryRun: true}); err != nil {
-		return o, err
+func offerKept(r *request, id string, q adminapi.KeptQuery) (o keptOffer, err error) {
+	if o.KeptList, err = adminapi.ListKept.Call(r.Context(), r, q, nil, id); err != nil {
+		return o, keptError(r, id, err)
 	}
 	o.Account, o.URL, o.CountedAt = id, keptURL(id), o.EndedBy.Format(time.RFC3339Nano)
-	o.ListURL = messagesURL(journal.Filter{Account: id, State: journal.StateFailed, Err: "031"})
-	o.Notes = keptNotes(r, o.Result)
-	offered := 0
-	for _, age := range keptAges {
-		if offered == o.Count {
-			break
+	o.Sendable = o.States[adminapi.KeptCanBeSent]
+	for _, age := range o.Ages {
+		c := keptChoice{Age: time.Duration(age.Hours) * time.Hour, Cost: r.currency().Total(age.Cost), Count: age.Count}
+		if !age.Since.IsZero() {
+			c.Since = age.Since.Format(time.RFC3339Nano)
 		}
-		since := r.now.Add(-age)
-		young, err := callKept(r, r, id, adminapi.KeptRequest{DryRun: true, Since: since, EndedBy: o.EndedBy})
-		if err != nil {
-			return o, err
-		}
-		if young.Count > offered {
-			offered = young.Count
-			o.Choices = append(o.Choices, keptChoice{age, since.Format(time.RFC3339Nano), r.currency().Total(young.Cost), young.Count})
-		}
+		o.Choices = append(o.Choices, c)
 	}
-	if offered < o.Count {
-		o.Choices = append(o.Choices, keptChoice{Cost: r.currency().Total(o.Cost), Count: o.Count})
+	for _, name := range []string{adminapi.KeptUnderWay, adminapi.KeptDone, adminapi.KeptDiscarded, adminapi.KeptLost} {
+		if count := o.States[name]; count > 0 {
+			o.Ended = append(o.Ended, r.t("kept.in_state", r.t("kept.state."+name), count))
+		}
 	}
 	return o, nil
 }
 
-func callKept(r *request, via adminapi.Asker, id string, q adminapi.KeptRequest) (adminapi.Kept, error) {
-	answer, err := adminapi.SendKept.Call(r.Context(), via, q, nil, id)
+func keptError(r *request, id string, err error) error {
 	switch statusOf(err) {
 	case http.StatusNotFound:
-		err = r.refuse(http.StatusNotFound, "account.unknown", id)
+		return r.refuse(http.StatusNotFound, "account.unknown", id)
 	case http.StatusConflict:
-		err = r.refuse(http.StatusConflict, "kept.off", id)
+		return r.refuse(http.StatusConflict, "kept.off", id)
 	}
-	return answer, err
-}
-
-// keptNotes names the texts that are not sent. Some reasons have their own words for kept texts.
-func keptNotes(r *request, result again.Result) (notes []string) {
-	for _, name := range slices.Sorted(maps.Keys(result.Skipped)) {
-		notes = append(notes, r.t("again.skipped", result.Skipped[name], r.words.Word("kept.skip."+name, r.skipReason(name))))
-	}
-	return append(notes, againNotes(r, adminapi.Again{Result: again.Result{Left: result.Left}})...)
+	return err
 }
 
 // showTemplatesAdded is like showDone, and offers the kept texts of the accounts that got templates.
@@ -124,10 +105,10 @@ func showTemplatesAdded(r *request, v doneView, accounts ...string) error {
 			continue
 		}
 		lead = "kept.added"
-		switch offer, err := offerKept(r, a.SystemID); {
+		switch offer, err := offerKept(r, a.SystemID, adminapi.KeptQuery{}); {
 		case err != nil:
 			v.Links = append(v.Links, r.linkTo(keptURL(a.SystemID), "kept.label"))
-		case offer.Unsent+offer.Count > 0:
+		case offer.Waiting > 0:
 			v.Kept = append(v.Kept, offer)
 		}
 	}
@@ -137,40 +118,22 @@ func showTemplatesAdded(r *request, v doneView, accounts ...string) error {
 	return r.showDone(v)
 }
 
-type keptView struct {
-	Heading string
-	Notes   []string
-	Offer   keptOffer
-	Texts   link
-}
-
-func keptPage(r *request) error { return showKept(r, r.t("kept.title", r.PathValue("id")), nil) }
-
-func showKept(r *request, heading string, notes []string) error {
-	id := r.PathValue("id")
-	offer, err := offerKept(r, id)
-	if err != nil {
-		return err
-	}
-	v := keptView{Heading: heading, Notes: notes, Offer: offer, Texts: r.linkTo(refusedTextsURL(id), "texts.label")}
-	return r.render(page{Template: "account_kept.html", Title: heading, View: v})
-}
-
 // sendKept sends the texts that a page has counted. The store takes one copy of each text, so
 // repeating the request is safe.
 func sendKept(r *request) error {
 	var q adminapi.KeptRequest
-	var badEnd, badSince error
+	var badEnd, badSince, badNumbers error
 	if q.EndedBy, badEnd = hiddenTime(r, "ended_by"); r.PostFormValue("since") != "" {
 		q.Since, badSince = hiddenTime(r, "since")
 	}
-	if err := cmp.Or(badEnd, badSince); err != nil {
+	q.Numbers, badNumbers = postedNumbers(r)
+	if err := cmp.Or(badEnd, badSince, badNumbers); err != nil {
 		return err
 	}
-	done, err := callKept(r, changing{r}, r.PathValue("id"), q)
+	done, err := adminapi.SendKept.Call(r.Context(), changing{r}, q, nil, r.PathValue("id"))
 	if err != nil {
-		return err
+		return keptError(r, r.PathValue("id"), err)
 	}
-	// The new offer names the skipped texts.
-	return showKept(r, r.t("kept.done", done.Count), keptNotes(r, again.Result{Left: done.Left}))
+	left := againNotes(r, adminapi.Again{Result: again.Result{Left: done.Left}}) // The list has the skipped texts.
+	return showKept(r, keptView{Heading: r.t("kept.done", done.Count), Notes: left}, adminapi.KeptQuery{})
 }

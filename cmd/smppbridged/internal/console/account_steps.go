@@ -87,11 +87,11 @@ func (v *textsView) readCircumstances(r *request) (c circumstances) {
 		c.Doubts = append(c.Doubts, doubt{Text: r.t("account.unanswered", silent.Node)})
 	}
 	if v.Keep.On {
-		kept, err := callKept(r, r, v.Account, adminapi.KeptRequest{DryRun: true})
-		if c.Sendable = kept.Count; err != nil {
+		kept, err := offerKept(r, v.Account, adminapi.KeptQuery{})
+		if c.Sendable = kept.Sendable; err != nil {
 			c.Doubts = append(c.Doubts, doubt{r.t("move.doubt.uncounted"), v.Keep.URL})
-		} else if kept.Unsent > kept.Count && !v.ShowsSample {
-			c.Doubts = append(c.Doubts, doubt{r.t("move.doubt.kept", kept.Unsent), refusedTextsURL(v.Account)})
+		} else if unmatched := kept.States[adminapi.KeptNeedsTemplate]; unmatched > 0 && !v.ShowsSample {
+			c.Doubts = append(c.Doubts, doubt{r.t("move.doubt.kept", unmatched), refusedTextsURL(v.Account)})
 		}
 	}
 	if v.Texts > 0 {

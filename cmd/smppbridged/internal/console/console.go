@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"net/http"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -179,6 +180,8 @@ func (r *request) readForm() error {
 		limit := int64(maxFormBytes)
 		if r.section() == "policy" {
 			limit = maxPolicyFormBytes
+		} else if strings.HasPrefix(r.Pattern, "POST /accounts/{id}/kept") {
+			limit = adminapi.MaxKeptBody
 		}
 		r.Body = http.MaxBytesReader(r.w, r.Body, limit)
 	}

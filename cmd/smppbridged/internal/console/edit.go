@@ -37,6 +37,8 @@ func (c *Console) addFormPages() {
 	c.handle("POST /accounts/{id}/texts/add-all", adminapi.Operate, addAllForTexts)
 	c.handle("GET /accounts/{id}/kept", adminapi.Operate, keptPage)
 	c.handle("POST /accounts/{id}/kept", adminapi.Operate, sendKept)
+	c.handle("POST /accounts/{id}/kept/read", adminapi.Admin, readKept)
+	c.handle("POST /accounts/{id}/kept/discard", adminapi.Admin, discardKept)
 	c.handle("POST /accounts/{id}/kept/key", adminapi.Operate, setKeepUnmatched)
 	c.handle("GET /templates/{code}/add", adminapi.Operate, newTemplatePage)
 	c.handle("POST /templates/{code}/add", adminapi.Operate, addTemplate)

@@ -33,6 +33,7 @@ type messageView struct {
 	IsTest, TemplateGone   bool
 	Unmasked, CanOperate   bool
 	KeepsTexts, CodeMasked bool
+	OnlyAdminReads         bool // the message is a kept text
 
 	keptFrom  time.Time // see journal.Page
 	ambiguous bool      // the URL's id fits different message_ids, as a hexadecimal and as a decimal number
@@ -66,7 +67,10 @@ func messagePage(r *request) error {
 	v.TemplateName = templateName(approvals[v.Template])
 	t, err := adminapi.GetTemplate.Call(r.Context(), shared{r, statusInterval}, adminapi.Empty{}, nil, cmp.Or(v.Template, "-"))
 	v.TemplateGone = statusOf(err) == http.StatusNotFound
-	if v.KeepsTexts = r.console.cfg.Texts; v.Text != "" {
+	if v.KeepsTexts = r.console.cfg.Texts; live.Kept != nil {
+		v.addKept(r, live.Kept)
+	}
+	if v.Text != "" {
 		// Without the template, more words are masked.
 		text := maskCodes(v.Text, v.Class, t.Text)
 		v.Text, v.CodeMasked = text, text != v.Text

@@ -1,7 +1,6 @@
 package console
 
 import (
-	"cmp"
 	"maps"
 	"slices"
 	"time"
@@ -127,14 +126,10 @@ func againState(done adminapi.Again) state {
 }
 
 // skipReason explains why a message or a receipt is not sent again.
-func (r *request) skipReason(name string) string {
-	return r.words.Word("again.skip."+name, r.words.Word("refusal."+name, cmp.Or(again.SkipSentence(name), name)))
-}
-
 func againNotes(r *request, a adminapi.Again) (notes []string) {
 	add := func(key string, counts map[string]int) {
 		for _, name := range slices.Sorted(maps.Keys(counts)) {
-			notes = append(notes, r.t(key, counts[name], r.skipReason(name)))
+			notes = append(notes, r.t(key, counts[name], r.words.SkipReason(name)))
 		}
 	}
 	add("again.skipped", a.Skipped)

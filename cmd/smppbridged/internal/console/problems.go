@@ -53,7 +53,7 @@ func (r *request) problems() problemList {
 	}
 	var list problemList
 	var last []problemRow
-	for _, p := range answer.Problems {
+	for _, p := range foldKept(answer.Problems) {
 		if alerts.Of(p.Name).Effect == alerts.NodeSilent {
 			answer.Unanswered = slices.DeleteFunc(answer.Unanswered, func(node string) bool { return node == p.Object })
 		}
@@ -68,6 +68,27 @@ func (r *request) problems() problemList {
 		list.Recovered = append(list.Recovered, r.problemRow(p))
 	}
 	list.Unanswered = strings.Join(answer.Unanswered, ", ")
+	return list
+}
+
+// foldKept leaves one problem for an account whose kept texts wait. It takes the place and the severity of
+// the worst problem that these texts can raise. Refused submits have their own line.
+func foldKept(problems []adminapi.Problem) (list []adminapi.Problem) {
+	waiting, listed := map[string]adminapi.Problem{}, map[string]bool{}
+	for _, p := range problems {
+		if alerts.Of(p.Name).Cure == alerts.SendKept {
+			waiting[p.Object] = p
+		}
+	}
+	for _, p := range problems {
+		switch kept, waits := waiting[p.Object]; {
+		case !waits || !alerts.Of(p.Name).CountsKept:
+			list = append(list, p)
+		case !listed[p.Object]:
+			kept.Severity, listed[p.Object] = p.Severity, true
+			list = append(list, kept)
+		}
+	}
 	return list
 }
 

@@ -70,13 +70,6 @@ func (t trouble) refine(r *request, p problemRow) problemRow {
 	if i := slices.IndexFunc(t.lost, func(g refusals.Group) bool { return g.Account == p.Object }); i >= 0 {
 		g := t.lost[i]
 		p.Cure, p.NextStep = r.refusalCure(g), r.t("refusals.main_reason", r.words.Word("refusal."+g.Reason, g.Reason), p.NextStep)
-		return p
-	}
-	// Kept texts raise this problem too, but they are not in the list of refusals.
-	for _, other := range t.problems.Rows {
-		if other.Object == p.Object && other.Alert.Cure == alerts.SendKept {
-			p.Cure = other.Cure
-		}
 	}
 	return p
 }

@@ -86,7 +86,7 @@ func newTemplateResendView(r *request, f journal.Filter, answer adminapi.Again, 
 	}
 	for _, counts := range []map[string]int{answer.Skipped, answer.Left} {
 		for reason, n := range counts {
-			v.Omitted[r.skipReason(reason)] += n
+			v.Omitted[r.words.SkipReason(reason)] += n
 		}
 	}
 	return v

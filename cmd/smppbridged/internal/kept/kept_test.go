@@ -1,82 +1,42 @@
 package kept
 
 import (
+	"fmt"
 	"testing"
 	"time"
 
+	"smppbridge/bridge/again"
+	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/configs"
 	"smppbridge/store"
 )
 
-// A rig is an Index on a store, with a clock that the test sets.
-type rig struct {
-	*Index
-	t       *testing.T
-	now     time.Time
-	applied uint64
-}
-
-func newRig(t *testing.T) *rig {
-	s, err := store.Open(t.TempDir()+"/state.db", store.Options{NoSync: true})
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { s.Close() })
-	r := &rig{Index: New(s, nil, time.Hour), t: t, now: time.Unix(1e9, 0)}
-	r.apply(&store.Raise{Version: store.Version})
-	return r
-}
-
-func (r *rig) apply(c store.Command) {
-	r.t.Helper()
-	r.applied++
-	if _, err := r.store.Apply([]store.Entry{{Index: r.applied, Term: 1, Command: store.Encode(r.now.UnixMilli(), c)}}); err != nil {
-		r.t.Fatal(err)
-	}
-}
-
-func (r *rig) keep(text string, sendAt int64) {
-	m := store.Message{Account: "lab", Phone: "13900000000", Text: text, KeepText: true, SendAt: sendAt}
-	r.apply(&store.Accept{Messages: []store.Submission{{Message: m, Charges: -1}}})
-}
-
-func (r *rig) summary() Summary {
-	r.t.Helper()
-	_, s, err := r.Find(r.t.Context(), &configs.Account{SystemID: "lab"}, time.Time{})
-	if err != nil {
-		r.t.Fatal(err)
-	}
-	return s
-}
-
-func TestDeletedTextsAreNotCounted(t *testing.T) {
-	r := newRig(t)
-	first := r.now
-	r.keep("one", 0)
-	r.now = first.Add(time.Minute)
-	r.keep("two", 0)
-	for i, want := range []Summary{{2, first.Add(time.Hour)}, {1, first.Add(time.Hour + time.Minute)}, {}} {
-		if got := r.summary(); got.Unsent != want.Unsent || !got.DeletedAt.Equal(want.DeletedAt) {
-			t.Errorf("after %d deletions: %v, want %v", i, got, want)
-		}
-		r.now = want.DeletedAt.Add(time.Second)
-		if want.Unsent > 0 {
-			r.apply(&store.Purge{Before: r.now.Add(-time.Hour).UnixMilli(), Limit: 10})
+func TestWordings(t *testing.T) {
+	var texts []again.KeptText
+	add := func(count int, template, format string) {
+		for i := range count {
+			text := fmt.Sprintf(format, []string{"王伟", "李芳", "赵强", "陈静", "刘洋"}[i%5], 100+i)
+			texts = append(texts, again.KeptText{Number: store.Number(len(texts) + 1), State: adminapi.KeptCanBeSent, Template: template, Text: text})
 		}
 	}
-}
-
-// A resend sends one text for each schedule. A further counted text would prolong the warning.
-func TestScheduledRepeatIsCountedOnce(t *testing.T) {
-	const pause = 5 * time.Minute
-	for later, want := range map[time.Duration]int{0: 1, pause: 1, 45 * time.Second: 2, time.Hour: 2} {
-		r := newRig(t)
-		sendAt := r.now.Add(24 * time.Hour)
-		r.keep("reminder", sendAt.UnixMilli())
-		r.now = r.now.Add(pause)
-		r.keep("reminder", sendAt.Add(later).UnixMilli())
-		if got := r.summary().Unsent; got != want {
-			t.Errorf("a repeat that is due %v later: %d unsent texts, want %d", later, got, want)
+	add(900, "FRAME", "%s，您的用气补贴%d元已存入账户。")
+	add(30, "FRAME", "请%s到第%d号窗口办理过户手续。")
+	add(20, "OWN", "%s的订单%d已发货")
+	add(10, "", "发票见 https://bill.example.com/%[2]d")
+	for i := range rune(maxWordings) {
+		add(1, "", string([]rune{'丰' + 9*i, '丱' + 9*i, '串' + 9*i})+"%.0[1]s")
+	}
+	templates := []configs.Template{{Code: "FRAME", Text: "通知：${text}"}, {Code: "OWN", Text: "${a}的订单${b}已发货"}}
+	list, err := List(texts, adminapi.KeptQuery{Unmasked: true}, templates, time.Now())
+	if err != nil || len(list.Wordings) != maxWordings+1 {
+		t.Fatalf("%d wordings (%v), want %d and the mixed ones", len(list.Wordings), err, maxWordings)
+	}
+	for i, want := range []int{900, 30, 20, 10, 4, 1} {
+		if w := list.Wordings[i]; len(w.Numbers) != want || w.Mixed != (want == 4) {
+			t.Errorf("%q has %d texts (mixed: %v), want %d", w.Wording, len(w.Numbers), w.Mixed, want)
 		}
+	}
+	if got := list.Wordings[2].Wording; got != templates[1].Text {
+		t.Errorf("wording %q, want that of the template", got)
 	}
 }

@@ -1,17 +1,22 @@
 package lookup
 
 import (
+	"cmp"
 	"context"
 
 	"smppbridge/bridge/again"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/store"
+	"smppbridge/store/journal"
 )
 
 // Repeat returns the field Repeat for a result of [Messages.Where]. A dry run of the resend decides.
 func (m Messages) Repeat(ctx context.Context, a *adminapi.Message) string {
 	if ending := store.Ending(a.Ending); ending != store.EndExpired && ending != store.EndRejected {
 		return ""
+	}
+	if k := a.Kept; k != nil && k.Waits() && (k.State != adminapi.KeptCanBeSent || k.Err != "" || m.Journal == nil) {
+		return "" // The client must not submit it again, and a plain resend may skip it.
 	}
 	if a.Purged || m.Journal == nil { // A resend selects its messages in the journal.
 		return adminapi.RepeatBySubmit
@@ -28,4 +33,37 @@ func (m Messages) Repeat(ctx context.Context, a *adminapi.Message) string {
 		return adminapi.RepeatDone
 	}
 	return adminapi.RepeatBySubmit
+}
+
+// Kept returns the field Kept for a result of [Messages.Where], or nil.
+func (m Messages) Kept(ctx context.Context, a *adminapi.Message) *adminapi.KeptMessage {
+	if a.Progress != journal.StateFailed || a.Purged {
+		return nil
+	}
+	n := a.Number
+	if n == 0 {
+		n, _ = m.identify(ctx, a.Where)
+	}
+	if _, status, err := m.Store.Lookup(n); err == nil {
+		n = cmp.Or(status.Whole, n)
+	}
+	texts, err := m.Bridge.Again.KeptTexts(ctx, a.SystemID, n)
+	if err != nil || len(texts) == 0 {
+		return nil
+	}
+	t := texts[len(texts)-1]
+	isText := t.Number == n
+	if t.Successor != 0 && t.State != adminapi.KeptDiscarded { // The text waits on as its duplicate.
+		if texts, err = m.Bridge.Again.KeptTexts(ctx, a.SystemID, t.Successor); err == nil && len(texts) > 0 {
+			t = texts[len(texts)-1]
+		}
+	}
+	k := &adminapi.KeptMessage{KeptState: adminapi.KeptStateOf(&t), Number: t.Number, IsText: isText, LostAt: t.LostAt}
+	if isSent := t.State == adminapi.KeptUnderWay || t.State == adminapi.KeptDone; isSent && t.Last != t.Number {
+		if last, status, err := store.LookupResult(m.Store, t.Last); err == nil {
+			k.SentAs = last.Shape.Spell(t.Last)
+			k.Result = map[store.Ending]string{store.EndDelivered: "delivered", store.EndDeleted: "cancelled"}[status.Ending]
+		}
+	}
+	return k
 }

@@ -47,7 +47,7 @@ func (n *Node) markStarted() {
 	s.Bridge, s.Sender, s.Reconciler, s.Policies = n.Bridge, n.Sender, n.reconciler, n.Policies
 	s.Refused, s.Tally = n.Refused, n.tally
 	s.Accounts, s.Unmatched, s.Uploads = n.accounts, n.unmatched, n.uploads
-	s.Tracer, s.Copies, s.Eraser, s.Kept = n.tracer, n.copies, n.eraser, n.kept
+	s.Tracer, s.Copies, s.Eraser = n.tracer, n.copies, n.eraser
 	s.Messages = lookup.Messages{Bridge: n.Bridge, Store: n.Store, Journal: n.Journal, Sync: n.Cluster.Sync, Cache: new(lookup.Cache)}
 	s.SMPP, s.SMPPTLS = addrText(n.SMPPAddr), addrText(n.SMPPTLSAddr)
 	s.CMPP, s.API = addrText(n.CMPPAddr), addrText(n.APIAddr)

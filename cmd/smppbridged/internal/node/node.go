@@ -44,7 +44,6 @@ import (
 	"smppbridge/cmd/smppbridged/internal/audit"
 	"smppbridge/cmd/smppbridged/internal/drain"
 	"smppbridge/cmd/smppbridged/internal/fitness"
-	"smppbridge/cmd/smppbridged/internal/kept"
 	"smppbridge/cmd/smppbridged/internal/loglevel"
 	"smppbridge/cmd/smppbridged/internal/notify"
 	"smppbridge/cmd/smppbridged/internal/policychange"
@@ -138,7 +137,6 @@ type Node struct {
 	Refused    *refused.Log
 	tally      *refusals.Tally
 	unmatched  *unmatched.Recorder
-	kept       *kept.Index
 	uploads    *upload.Service
 	problems   *problems.Monitor
 	fitness    *fitness.Monitor
@@ -290,8 +288,7 @@ func (n *Node) startBridge(start context.Context) error {
 	n.Refused, n.unmatched = n.newRefusedLog(), newUnmatchedRecorder(n)
 	n.fitness = newFitnessMonitor(n)
 	trials := NewTrialMonitor(n)
-	n.kept = kept.New(n.Store, n.PolicyInUse.Load, n.opts.Retention.Std())
-	n.Registry.MustRegister(trials.Metric(), n.kept)
+	n.Registry.MustRegister(trials.Metric())
 	reconcile := func(ctx context.Context) error { return n.reconciler.Run(ctx) } // n.reconciler is set below
 	cfg := bridge.Config{
 		NodeID:  n.opts.NodeID,

@@ -41,7 +41,7 @@ func TestConsoleKeepsTextsAndSendsThem(t *testing.T) {
 		esme := s.Bind("otp", smpp.Transceiver)
 		Want(t, "err", esme.Receipt(esme.MustSubmit(keptPhone(0), shippedText(0))).Err, "031")
 		s.Eventually("the first kept text is a warning", hasWarning)
-		c.browse(200, "/").shows("The oldest is deleted at 20")
+		c.browse(200, "/").shows("wait to be sent: 1. The first is lost at 20")
 		for i := 1; i < 12; i++ {
 			esme.MustSubmit(keptPhone(i), shippedText(i))
 		}
@@ -49,7 +49,7 @@ func TestConsoleKeepsTextsAndSendsThem(t *testing.T) {
 		_, metrics := s.admin(http.MethodGet, "/metrics")
 		Want(t, "they count as refused", strings.Contains(metrics, `recent_failures{account="otp",kind="submit"} 12`), true)
 		Want(t, "they count as failed", strings.Contains(metrics, `recent_failures{account="otp",kind="message"}`), false)
-		c.browse(200, kept).shows(`data-unsent="12" data-matching="0"`, "still no template")
+		c.browse(200, kept).shows(`data-unsent="12" data-matching="0"`, "no template has this wording")
 
 		added := addShippedTemplate(c)
 		added.shows(`data-unsent="12" data-matching="12"`, "only when you say so")
@@ -166,7 +166,7 @@ func TestKeptTextIsInTheDailyPost(t *testing.T) {
 		post.Now = day.End
 		defer service.Background(post.Run).Wait()
 		s.Eventually("the post", func() bool { return len(group.reports(day)) > 0 })
-		wantTexts(t, group.reports(day)[0], "otp：有短信因没有模板而暂存", "（北京时间）删除")
+		wantTexts(t, group.reports(day)[0], "otp：有 1 条暂存短信尚未发出", "（北京时间）失效")
 	})
 }
 

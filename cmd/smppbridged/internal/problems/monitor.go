@@ -187,7 +187,7 @@ func combine(r *alerts.Condition, readings []reading, nodes int) (list []finding
 		if r.Test == alerts.ShareAbove {
 			t.Value /= t.Base
 		}
-		list = append(list, newFinding(r, object, t.Value, time.Time{}))
+		list = append(list, finding{Problem: r.ProblemWithBase(object, t.Value, t.Base, time.Time{}), id: findingID{r, object}, rule: r})
 	}
 	return list
 }

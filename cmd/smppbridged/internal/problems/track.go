@@ -8,6 +8,7 @@ import (
 
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/alerts"
+	"smppbridge/configs"
 )
 
 // track updates m.active with the latest findings. An ongoing problem keeps its start time.
@@ -129,6 +130,9 @@ func (m *Monitor) problems(now time.Time) (open, recovered []adminapi.Problem) {
 		if first.hidden {
 			continue
 		}
+		if alerts.Of(first.Name).CountsKept && m.keepsTexts(first.Object) {
+			first.Problem, last.Problem = first.rule.WhileKeeping(first.Problem), last.rule.WhileKeeping(last.Problem)
+		}
 		if first.isOpen() {
 			if !first.seen.Equal(now) {
 				first.Problem = first.rule.Quieted(first.Problem)
@@ -142,6 +146,11 @@ func (m *Monitor) problems(now time.Time) (open, recovered []adminapi.Problem) {
 	slices.SortFunc(open, byWeight)
 	slices.SortFunc(recovered, byWeight)
 	return open, recovered
+}
+
+func (m *Monitor) keepsTexts(account string) bool {
+	p := m.opts.Policy()
+	return p != nil && slices.ContainsFunc(p.Accounts, func(a configs.Account) bool { return a.KeepUnmatched && a.SystemID == account })
 }
 
 // among returns the problem that f describes. Each further value of its rule's label enlarges it.

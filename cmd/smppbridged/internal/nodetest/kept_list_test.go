@@ -1,0 +1,99 @@
+package nodetest
+
+import (
+	"fmt"
+	"net/http"
+	"strings"
+	"testing"
+	"time"
+
+	"smppbridge/bridge/aliyun/aliyunsim"
+	"smppbridge/smpp"
+)
+
+const (
+	keptPage  = "/accounts/otp/kept"
+	emergency = "<b>滨江路管道被挖断，请抢修班立即到场。"
+)
+
+func TestAdminReadsAndDiscardsByWording(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		s := StartSystem(t)
+		s.keepUnmatched()
+		c, esme := userAt(t, s.HTTPAddr.String()), s.Bind("otp", smpp.Transmitter)
+		for i := range 25 {
+			esme.MustSubmit(keptPhone(i), shippedText(i))
+		}
+		id := esme.MustSubmit(keptPhone(90), emergency)
+		shown := c.browse(200, keptPage)
+		shown.shows(`"needs_template" data-count="25"`, "已发货", "&lt;b&gt;滨江路", "!"+keptPhone(90), "!"+shippedText(0))
+		read := shown.submit(200, "Show texts")
+		read.shows(keptPhone(90), shippedText(19), "!"+shippedText(20), "!<b>滨")
+		read.submit(200, "Show further").shows(keptPhone(24), shippedText(20), "!"+shippedText(19))
+		c.browse(200, "/messages/"+id, "", "").shows("滨江路", keptPhone(90))
+
+		esme.MustSubmit(keptPhone(25), shippedText(25))
+		shown.submit(200, "Discard 25", "reason", "rang them").shows("25 kept texts are discarded", `data-unsent="2"`)
+		s.restart()
+		c = userAt(t, s.HTTPAddr.String())
+		addShippedTemplate(c).shows(`data-unsent="2" data-matching="1"`, "Discarded 25")
+		c.browse(200, "/audit").shows("Read kept texts", "Discard kept texts", "(25)", "rang them", "!滨江路")
+		c.browse(400, keptPage+"/discard", "numbers", "")
+		c.expect(400, `POST /v1/accounts/otp/kept/discard {"numbers":[]}`)
+
+		_, operator := s.addStaff()
+		operator.browse(200, keptPage).shows(`data-count="1"`, "!滨江路", "!已发货", "!Discard…")
+		operator.browse(200, "/messages/"+id, "", "").shows("only an admin", "!滨江路")
+		operator.browse(403, keptPage+"/read", "", "")
+		body := operator.expect(200, `POST /v1/accounts/otp/kept/list {"limit":9}`).body
+		Want(t, "an operator reads a text", strings.Contains(body, "滨江路") || strings.Contains(body, keptPhone(90)), false)
+	})
+}
+
+func TestMessagePageFollowsAKeptText(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		s := StartSystem(t)
+		s.keepUnmatched()
+		c, esme := userAt(t, s.HTTPAddr.String()), s.Bind("otp", smpp.Transmitter)
+		id := esme.MustSubmit(keptPhone(0), shippedText(0))
+		waits := func(page, heading string) {
+			t.Helper()
+			c.browse(200, page).shows(heading, keptPage, "must not submit it again", "need not request it again", "!must submit it again")
+			Want(t, "the API asks for a repeat", strings.Contains(c.expect(200, "GET /v1"+page+"?explain=true").body, `"repeat": "submit"`), false)
+		}
+		send := func(faults aliyunsim.Faults) {
+			if err := s.Sim.SetFaults(faults); err != nil {
+				t.Fatal(err)
+			}
+			c.browse(200, keptPage).submit(200, "Send this wording").shows("1 kept text is queued")
+			time.Sleep(15 * time.Second)
+		}
+		waits("/messages/"+id, "Kept, and waits for a template")
+		addShippedTemplate(c)
+		send(aliyunsim.Faults{{Kind: aliyunsim.FaultReportFail, Code: "PORT_NOT_REGISTERED"}})
+		waits("/messages/"+id, "the last try has failed")
+		waits("/messages/"+s.Store.LastNumber().String(), "Not delivered")
+		c.browse(200, keptPage).shows(`data-unsent="1"`, "register")
+		send(nil)
+		c.browse(200, "/messages/"+id).shows("delivered later", s.Store.LastNumber().String(), "has now reached your phone")
+	})
+}
+
+func TestKeptTextsAreOneLineOfTheOverview(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		s := StartSystem(t)
+		s.keepUnmatched()
+		c, esme := userAt(t, s.HTTPAddr.String()), s.Bind("otp", smpp.Transmitter)
+		for i := range 30 {
+			esme.MustSubmit(keptPhone(i), shippedText(i))
+		}
+		awaitProblem(s, "AccountRefused", "otp")
+		_, problems := s.admin(http.MethodGet, "/v1/problems")
+		wantTexts(t, problems, "SmppbridgeTextsKept", "they were kept or refused")
+		c.browse(200, "/").shows(`class="verdict bad"`, "wait to be sent: 30.", "!kept or refused", "!match no template")
+
+		esme.submit(Phone, fmt.Sprint("另一种验证码", 482913))
+		time.Sleep(15 * time.Second)
+		c.browse(200, "/").shows("wait to be sent: 30.", "Only the client can submit")
+	})
+}
