@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"sync"
 
@@ -274,12 +275,17 @@ func (e *unfitError) findCure() string {
 	}
 	values := valuesOf(match.Params)
 	names, _ := a.TemplateSet.Variables(match.Code)
+	if len(names) > 1 {
+		names = slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !strings.Contains(values[name], "…") })
+	}
 	// The refused variable comes first. Another one may have lost only symbols, which cause no refusal.
 	if miss, ok := errors.AsType[*template.NoMatch](e.error); ok && miss.Code == match.Code {
-		names = append([]string{miss.Variable}, names...)
+		if miss.Reason == template.BadCharacter || slices.Contains(names, miss.Variable) { // ✅ leaves no omission.
+			names = append([]string{miss.Variable}, names...)
+		}
 	}
 	for _, name := range names {
-		if strings.Contains(values[name], "…") && !a.templateByCode[match.Code].Vars[name].Shorten {
+		if !a.templateByCode[match.Code].Vars[name].Shorten {
 			return fmt.Sprintf(cureShorten, name, match.Code)
 		}
 	}

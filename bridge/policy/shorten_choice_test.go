@@ -151,6 +151,8 @@ func TestShortenAmongSiblings(t *testing.T) {
 		{"", "告警:" + long, `SMS_DOWN{"v":"订单中心…"}`, ""},
 		{"", "告警：" + long + ";坏", `SMS_DOWN{"v":"订单中心…"}`, ""},
 		{"", "告警：库→；" + long, "", "b of SMS_PAIR"},
+		{"", "告警：库；好✅", "", "b of SMS_PAIR"},
+		{"", "任务备份✅未执行成功。", "", "v of SMS_BAD"},
 		// Within its template, the text is split so that the variables without the key fit.
 		{"", "故障库于" + long + "于东区", `SMS_HOST{"v":"库于订单…","host":"东区"}`, ""},
 	} {

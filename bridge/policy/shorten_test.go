@@ -225,15 +225,15 @@ func TestShortenTakesOutSymbols(t *testing.T) {
 		draft   Draft
 		want    string
 	}{
-		{"ops", Draft{Text: "告警：①号→"}, `{"v":"(1)号…"}`},
+		{"ops", Draft{Text: "告警：①号→"}, `{"v":"(1)号》"}`},
 		{"ops", Draft{Text: "告警：坏\uFFFD字"}, `{"v":"坏…字"}`},
-		{"ops", Draft{Text: "趋势→，库→坏"}, `{"t":"→","v":"库…坏"}`},
+		{"ops", Draft{Text: "趋势→，库→坏"}, `{"t":"→","v":"库->坏"}`},
 		{"ops", Draft{Text: "趋势→，磁盘空间不足"}, `{"t":"→","v":"磁盘空间…"}`},
 		{"ops", Draft{TemplateCode: "SMS_ALARM", Text: "「库」坏"}, `{"v":"…库…坏"}`},
-		{"ops", Draft{TemplateCode: "SMS_ALARM", Params: `{"v":"库→坏"}`}, `{"v":"库…坏"}`},
-		{"ops", Draft{Text: "告警：库→磁盘空间不足"}, `{"v":"库…磁盘…"}`},
-		{"ops", Draft{Text: "故障库→坏,共１２次"}, `{"v":"库…坏","n":"12"}`},
-		{"rest", Draft{Text: "库→坏"}, `{"v":"库…坏"}`},
+		{"ops", Draft{TemplateCode: "SMS_ALARM", Params: `{"v":"库→坏"}`}, `{"v":"库->坏"}`},
+		{"ops", Draft{Text: "告警：库→磁盘空间不足"}, `{"v":"库》磁盘…"}`},
+		{"ops", Draft{Text: "故障库→坏,共１２次"}, `{"v":"库->坏","n":"12"}`},
+		{"rest", Draft{Text: "库→坏"}, `{"v":"库->坏"}`},
 		{"ops", Draft{Text: "告警：≥80℃"}, `{"v":"≥80℃"}`},
 		// Symbols cause no refusal: neither without the key, nor if nothing else would remain.
 		{"ops", Draft{Text: "提醒：库→坏"}, `{"v":"库→坏"}`},

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"sync"
 	"unicode"
+	"unicode/utf8"
 
 	"smppbridge/bridge/internal/symbol"
 )
@@ -14,7 +15,7 @@ import (
 const (
 	// omission stands for each part of a value that is left out. It also keeps the neighbours
 	// apart, so that they form no new number or address.
-	omission = "…"
+	omission = string(symbol.Omission)
 	// maxUncut is the greatest length of a value before it is shortened, in characters.
 	maxUncut = 1 << 16
 )
@@ -88,17 +89,39 @@ func (s *Set) shortenValue(t int32, i int, v string) string {
 	if fits(v) && !strings.ContainsFunc(v, symbol.Uncommon) {
 		return v
 	}
-	// The provider may take the symbols, so a value keeps them rather than lose its end.
-	switch plain, withSymbols := withoutRefused(symbol.Replace(v, omission)), withoutRefused(v); {
-	case fits(plain) && hasWord(plain):
-		return plain
-	case fits(v):
-		return v
-	case fits(withSymbols) && hasWord(withSymbols):
-		return withSymbols
-	default:
-		return cutToFit(plain, rule.Max, fits)
+	plain := without(symbol.SpellNumbers(v), isUnwanted)
+	if whole := clearest(plain, fits); whole != "" {
+		return whole
 	}
+	// The provider may take the symbols, so a value keeps them rather than lose its end.
+	if fits(v) {
+		return v
+	}
+	if whole := clearest(without(v, refusedRune), fits); whole != "" {
+		return whole
+	}
+	// The bare form decides where to cut. So no tick stays behind whose word is cut off.
+	cut := cutToFit(plain.Bare, rule.Max, fits)
+	if cut == "" {
+		return ""
+	}
+	terse := string([]rune(plain.Terse)[:utf8.RuneCountInString(cut)-1]) + omission
+	return clearest(symbol.Forms{Terse: terse, Bare: cut}, fits)
+}
+
+func isUnwanted(c rune) bool { return symbol.Uncommon(c) || refusedRune(c) }
+
+// clearest returns the first form that fits. It returns "" if none fits, or if only symbols remain.
+func clearest(f symbol.Forms, fits func(string) bool) string {
+	if !hasWord(f.Bare) {
+		return ""
+	}
+	for _, v := range [...]string{trim(f.Spelled), f.Terse, f.Bare} {
+		if v != "" && fits(v) {
+			return v
+		}
+	}
+	return ""
 }
 
 // cutToFit returns the longest beginning of v that fits and has a letter or digit, or "".
@@ -151,22 +174,22 @@ func cuts(v string, n int) (offsets []int) {
 }
 
 var (
-	// omissions matches neighbouring omissions with the white space around them.
-	omissions = regexp.MustCompile(`\s*…[\s…]*`)
+	// maybeMask matches a character that can hide the name in an e-mail address.
+	maybeMask = regexp.MustCompile(`[^[:ascii:]]@`)
 	// maybeIPv6 matches words and colons, with optional brackets, zone and port.
 	maybeIPv6 = regexp.MustCompile(`\[[\w:.%]+\](:\d+)?|\w*(:\w*){2,}(\.\d+)*(%\w+)?`)
 )
 
-// withoutRefused replaces the addresses in v, and the characters that the API rejects.
-func withoutRefused(v string) string {
-	v = strings.Map(func(c rune) rune {
-		if refusedRune(c) {
-			return '…'
+// without replaces the addresses in v, and the unwanted characters.
+func without(v string, unwanted func(rune) bool) symbol.Forms {
+	v = maybeMask.ReplaceAllStringFunc(v, func(mask string) string {
+		if strings.ContainsFunc(mask, unwanted) {
+			return omission + "@" // Without a known mask, the domain would count as a web address.
 		}
-		return c
-	}, v)
+		return mask
+	})
 	v = maybeIPv6.ReplaceAllStringFunc(withoutURLs(v), withoutIPv6)
-	return trim(omissions.ReplaceAllString(v, omission))
+	return symbol.Without(trim(v), unwanted)
 }
 
 // withoutIPv6 replaces the address in a match of maybeIPv6. A colon may join it to a word on either

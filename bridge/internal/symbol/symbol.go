@@ -1,10 +1,10 @@
-// Package symbol removes the symbols that Alibaba Cloud refuses from a value with the policy's key
+// Package symbol replaces the symbols that Alibaba Cloud refuses in a value with the policy's key
 // "shorten".
 //
 // Alibaba Cloud refuses "uncommon characters" with isv.UNSUPPORTED_CONTENT. It publishes only
 // examples: 「」 ² • ① → ™ and U+FFFD. So each example stands for its class here. The classes are too
-// uncertain to refuse a message, or to lose a quantity: numbers and letters are spelled out, and
-// signs such as ㎡ ₂ ½ ℃ ≥ ↑ ▲ ⓫ are in no class.
+// uncertain to refuse a message, or to lose a meaning: numbers, letters, arrows and ticks are spelled
+// out, and signs such as ㎡ ₂ ½ ℃ ≥ ↑ ▲ ⓫ are in no class.
 package symbol
 
 import (
@@ -45,21 +45,19 @@ var uncommon = &unicode.RangeTable{R16: []unicode.Range16{
 
 var raised = regexp.MustCompile(`[⁺⁻⁰¹²³⁴-⁹]+`)
 
-// Replace returns v without uncommon symbols. 10⁻³ becomes 10^-3, ① becomes (1), and Ⓑ becomes (B).
-// Any other symbol becomes the omission.
-func Replace(v, omission string) string {
+// SpellNumbers replaces raised and enclosed numbers and letters. 10⁻³ becomes 10^-3, ① becomes (1),
+// and Ⓑ becomes (B).
+func SpellNumbers(v string) string {
 	v = raised.ReplaceAllStringFunc(v, func(power string) string {
 		return "^" + strings.ReplaceAll(norm.NFKC.String(power), "−", "-")
 	})
 	var b strings.Builder
 	for _, c := range v {
-		switch plain := norm.NFKC.String(string(c)); {
-		case !Uncommon(c):
-			b.WriteRune(c)
-		case '①' <= c && c <= '㊿' && plain != string(c): // Only the enclosed ones have a plain form.
+		plain := norm.NFKC.String(string(c))
+		if isEnclosed := Uncommon(c) && '①' <= c && c <= '㊿' && plain != string(c); isEnclosed {
 			b.WriteString("(" + strings.Trim(plain, "().") + ")")
-		default:
-			b.WriteString(omission)
+		} else {
+			b.WriteRune(c)
 		}
 	}
 	return b.String()

@@ -152,13 +152,11 @@ var intended = []difference{
 		applies: func(o outcome) bool { return o.ending == failedEnding && strings.HasPrefix(o.old.sent(), "SMS_DONE ") },
 	},
 	{
-		reason:  "the provider refuses arrows",
-		last:    "e5ac573d",
+		reason:  "the provider refuses arrows and ticks, and an omission would lose their meaning",
+		last:    "fac022d3",
 		kinds:   []kind{otherContent},
-		upgrade: "also loses symbols",
-		applies: func(o outcome) bool {
-			return strings.Contains(o.text, jobWithSymbol) && o.now.sent() == strings.ReplaceAll(o.old.sent(), "→", "…")
-		},
+		upgrade: "keep their meaning",
+		applies: outcome.spellsSymbols,
 	},
 }
 
