@@ -66,6 +66,9 @@ type AccountChange struct {
 // AccountRemoval is the body of POST /v1/accounts/{id}/remove.
 type AccountRemoval struct{ EditOptions }
 
+// TemplateRemoval is the body of POST /v1/templates/{code}/remove. EndWaiting has no effect.
+type TemplateRemoval struct{ EditOptions }
+
 // These are the values of AccountPassword.Step.
 const (
 	PasswordBegin  = "begin"  // make a new password; the old one keeps working

@@ -45,6 +45,7 @@ const (
 	CommandPasswordAgain  = "account.password.again"  // account
 	CommandPasswordFinish = "account.password.finish" // account
 	CommandTemplateAdd    = "template.add"            // TemplateCode
+	CommandTemplateRemove = "template.remove"         // TemplateCode
 	CommandSignatureAdd   = "signature.add"           // SignName
 	CommandPriceSet       = "price.set"               // classes
 

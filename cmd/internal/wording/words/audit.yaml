@@ -30,6 +30,7 @@ audit.action.POST accounts/{id}/settings: ["Change an account", "修改账号设
 audit.action.POST accounts/{id}/password: ["Change an account's password", "更换账号密码"]
 audit.action.POST accounts/{id}/test: ["Send a test", "发送测试短信"]
 audit.action.POST templates: ["Add a template", "添加模板"]
+audit.action.POST templates/{code}/remove: ["Remove a template", "删除模板"]
 audit.action.POST accounts/{id}/templates: ["Add several templates", "批量添加模板"]
 audit.action.POST accounts/{id}/remove: ["Remove an account", "删除账号"]
 audit.action.POST signatures: ["Add a signature", "添加签名"]

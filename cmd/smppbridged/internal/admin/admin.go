@@ -183,6 +183,7 @@ func (s *Server) Routes() *http.ServeMux {
 	handleEdit(m, adminapi.ChangeAccountPassword, s.changeAccountPassword)
 	handleEdit(m, adminapi.RemoveAccount, s.removeAccount)
 	handleEdit(m, adminapi.AddTemplate, s.addTemplate)
+	handleEdit(m, adminapi.RemoveTemplate, s.removeTemplate)
 	handleEdit(m, adminapi.AddAccountTemplates, s.addAccountTemplates)
 	handleEdit(m, adminapi.AddSignature, s.addSignature)
 	handle(m, adminapi.GetPrices, s.prices)

@@ -109,6 +109,10 @@ func (s *Server) addTemplate(r request, req adminapi.NewTemplate) (adminapi.Poli
 	return s.Policies.AddTemplate(r.Context(), req)
 }
 
+func (s *Server) removeTemplate(r request, req adminapi.TemplateRemoval) (adminapi.PolicyEdit, error) {
+	return s.Policies.RemoveTemplate(r.Context(), r.PathValue("code"), req)
+}
+
 func (s *Server) addAccountTemplates(r request, req adminapi.NewTemplates) (adminapi.PolicyEdit, error) {
 	return s.Policies.AddTemplates(r.Context(), req, r.PathValue("id"))
 }

@@ -42,6 +42,8 @@ func (c *Console) addFormPages() {
 	c.handle("POST /accounts/{id}/kept/key", adminapi.Operate, setKeepUnmatched)
 	c.handle("GET /templates/{code}/add", adminapi.Operate, newTemplatePage)
 	c.handle("POST /templates/{code}/add", adminapi.Operate, addTemplate)
+	c.handle("GET /templates/{code}/remove", adminapi.Operate, templateRemovalPage)
+	c.handle("POST /templates/{code}/remove", adminapi.Operate, removeTemplate)
 	c.handle("GET /signatures/add", adminapi.Operate, newSignaturePage)
 	c.handle("POST /signatures/add", adminapi.Operate, addSignature)
 	c.handle("GET /statistics/prices", adminapi.Operate, pricesPage)

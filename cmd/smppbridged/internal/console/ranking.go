@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/configs/textfile"
 	"smppbridge/store/journal"
 )
 
@@ -18,7 +19,8 @@ const shortList = 20
 // A ranking lists accounts or templates. Rows with the most serious problems come first.
 type ranking struct {
 	Rows       []*rankedRow
-	Search     string // optional text that the listed names must contain
+	Search     string // optional text that the listed names or wordings must contain
+	HasTexts   bool   // the rows are templates
 	Long       bool   // the list needs a search field
 	Total      int    // number of rows before filtering by Search
 	Matches    int    // number of rows after filtering, but before truncation
@@ -34,8 +36,9 @@ type rankedRow struct {
 	Serious bool
 	tally
 
-	Refused     int    // in the last 24 hours; only for an account
-	Title, Text string // only for a template
+	Refused      int    // in the last 24 hours; only for an account
+	Title, Text  string // only for a template
+	approvedText string // only for the search
 }
 
 // rank adds message counts and problems to the rows. Then it filters, sorts and truncates the
@@ -62,9 +65,9 @@ func (k *ranking) rank(r *request, kind string, period journal.Filter, problems 
 	}
 	k.Total, k.Missing, k.CountError = len(k.Rows), counts.Missing, err
 	k.Long = k.Total > shortList
-	if search := strings.ToLower(k.Search); search != "" {
+	if k.Search != "" {
 		k.Rows = slices.DeleteFunc(k.Rows, func(row *rankedRow) bool {
-			return !strings.Contains(strings.ToLower(row.Name+"\n"+row.Title), search)
+			return !isFound(k.Search, row.Name, row.Title, row.Text, row.approvedText)
 		})
 	}
 	slices.SortFunc(k.Rows, worseRowFirst)
@@ -73,6 +76,12 @@ func (k *ranking) rank(r *request, kind string, period journal.Filter, problems 
 		row.Filter = period
 		*filterFields(&row.Filter)[kind] = row.Name
 	}
+}
+
+// isFound reports whether one of the texts contains the search, in any case and width.
+func isFound(search string, texts ...string) bool {
+	fold := func(s string) string { return strings.ToLower(strings.Map(textfile.HalfWidth, s)) }
+	return strings.Contains(fold(strings.Join(texts, "\n")), fold(search))
 }
 
 func (row *rankedRow) severity() int {

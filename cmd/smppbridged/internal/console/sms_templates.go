@@ -56,13 +56,16 @@ func templatesPage(r *request) error {
 	if v.Explain.Account != "" && !r.caller.Accounts.Has(v.Explain.Account) {
 		return r.refuse(http.StatusNotFound, "account.unknown", v.Explain.Account)
 	}
-	v.Search = strings.TrimSpace(r.FormValue("name"))
+	v.Search, v.HasTexts = strings.TrimSpace(r.FormValue("name")), true
 	if v.Unused, err = newUnusedTemplates(r, list.Templates, v.Search); err != nil {
 		return err
 	}
 	for _, t := range list.Templates {
 		own := approvals[t.Code]
-		v.Rows = append(v.Rows, &rankedRow{Name: t.Code, Text: t.Text, Title: templateName(own), Status: templateStatus(t, pauses[t.Code], own)})
+		v.Rows = append(v.Rows, &rankedRow{
+			Name: t.Code, Title: templateName(own), Text: t.Text, approvedText: t.ApprovedText,
+			Status: templateStatus(t, pauses[t.Code], own),
+		})
 	}
 	v.rank(r, adminapi.KindTemplate, r.lastHour(journal.Filter{}), v.Problems.plain(), maxRankedRows)
 	v.Verdict, v.Problems = r.judge(v.Problems, v.answer(r))
@@ -185,6 +188,7 @@ type templateView struct {
 	PauseError   error
 	Pause        pausePanel
 	Resend       link
+	Remove       link
 	Today        shareChart
 	Traffic      traffic
 	Explain      explainView
@@ -245,6 +249,7 @@ func templatePage(r *request) error {
 	}
 	title := r.t("template.title", code)
 	v.Heading, v.Resend = cmp.Or(templateName(v.Approvals), title), r.linkTo(templateURL(code)+"/resend", "template.resend")
+	v.Remove = r.linkTo(templateURL(code)+"/remove", "template.remove")
 	v.Verdict, v.Problems = r.judge(v.Problems, v.answer(r))
 	return r.render(page{Template: "sms_template.html", Title: title, Refresh: everyMinute, View: v})
 }

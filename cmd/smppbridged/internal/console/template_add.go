@@ -25,7 +25,7 @@ func newUnusedTemplates(r *request, inPolicy []adminapi.Template, search string)
 	}
 	for _, c := range catalogs.Accounts {
 		for _, t := range c.Templates {
-			if c.Kind == "" && t.State.Passed() && !seen[t.Code] && strings.Contains(strings.ToLower(t.Code+" "+t.Name), strings.ToLower(search)) {
+			if c.Kind == "" && t.State.Passed() && !seen[t.Code] && isFound(search, t.Code, t.Name, t.Text) {
 				u.Rows, seen[t.Code] = append(u.Rows, t), true
 			}
 		}

@@ -27,12 +27,14 @@ func removalWarnings(old, next *configs.Policy) (warnings []error) {
 		warnings = append(warnings, textfile.Errorf("route %s is removed", name))
 	}
 	for _, code := range removedNames(old.Templates, next.Templates, func(t configs.Template) string { return t.Code }) {
-		warnings = append(warnings, textfile.Errorf("template %s is removed", code))
+		warnings = append(warnings, templateRemoved(code))
 	}
 	return warnings
 }
 
 func accountRemoved(id string) error { return textfile.Errorf("account %s is removed", id) }
+
+func templateRemoved(code string) error { return textfile.Errorf("template %s is removed", code) }
 
 // removedNames returns the sorted names that only the old list has.
 func removedNames[T any](old, next []T, name func(T) string) []string {
