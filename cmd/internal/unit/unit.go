@@ -45,6 +45,10 @@ func Installed() Unit {
 	if !HasSystemd() {
 		return Unit{}
 	}
+	return askSystemctl()
+}
+
+func askSystemctl() Unit {
 	version, _ := exec.Command("systemctl", "--version").Output()
 	text, _ := exec.Command("systemctl", "cat", "smppbridged.service").Output()
 	return Parse(string(version), string(text))

@@ -2,6 +2,7 @@ package unit
 
 import (
 	"os"
+	"path/filepath"
 	"testing"
 )
 
@@ -52,5 +53,34 @@ func TestShippedUnitWithDropIns(t *testing.T) {
 		if got := tt.ask(u, tt.about); got != tt.want {
 			t.Errorf("case %d, systemd %s with %q, about %q: got %t, want %t", i, tt.version, tt.dropIn, tt.about, got, tt.want)
 		}
+	}
+}
+
+func TestSystemctlIsAsked(t *testing.T) {
+	dir := t.TempDir()
+	t.Setenv("PATH", dir)
+	if u := Installed(); u.Systemd != 0 || u.User() != "smppbridge" || Is("enabled") {
+		t.Errorf("without systemctl: unit = %+v, enabled = %t", u, Is("enabled"))
+	}
+	const script = `#!/bin/sh
+case "$*" in
+--version) echo "systemd 239 (239-78.el8)" ;;
+"cat smppbridged.service") echo "ExecStart=/opt/smppbridged run"; echo User=sms ;;
+"--quiet is-enabled smppbridged.service") ;;
+*) exit 3 ;;
+esac
+`
+	if err := os.WriteFile(filepath.Join(dir, "systemctl"), []byte(script), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	if u := askSystemctl(); u.Systemd != 239 || u.Program != "/opt/smppbridged" || u.User() != "sms" {
+		t.Errorf("unit = %+v, want that of the script", u)
+	}
+	if !Is("enabled") || Is("active") {
+		t.Errorf("enabled = %t, active = %t; want only enabled", Is("enabled"), Is("active"))
+	}
+	// A container can have the program, although systemd does not run.
+	if asked := Installed().Systemd != 0; asked != HasSystemd() {
+		t.Errorf("asked = %t, but HasSystemd = %t", asked, HasSystemd())
 	}
 }

@@ -29,8 +29,10 @@ type Service struct {
 }
 
 // InstalledService returns the packaged service, or nil if its user is root or does not exist.
-func InstalledService() *Service {
-	s := &Service{Unit: unit.Installed(), Active: unit.Is("active"), Enabled: unit.Is("enabled")}
+func InstalledService() *Service { return serviceOf(unit.Installed()) }
+
+func serviceOf(u unit.Unit) *Service {
+	s := &Service{Unit: u, Active: unit.Is("active"), Enabled: unit.Is("enabled")}
 	s.UserName = s.Unit.User()
 	var err error
 	if s.User, err = runas.Lookup(s.UserName); err != nil || s.User.ID == 0 {

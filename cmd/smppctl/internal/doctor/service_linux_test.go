@@ -6,12 +6,14 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
 	"smppbridge/cmd/internal/runas"
 	"smppbridge/cmd/internal/unit"
 	"smppbridge/configs"
+	"smppbridge/configs/credfile"
 )
 
 const serviceFolder = `
@@ -29,6 +31,12 @@ chmod -R a+rwX .
 
 // The modes also shut out a file's owner, so an ordinary user can play the service.
 func TestFilesAreTriedAsTheService(t *testing.T) {
+	const managesData = "StateDirectory=../.././data" // relative to /var/lib
+	user := runas.User{ID: cmp.Or(os.Geteuid(), 65534), Group: 65534}
+	if user.Try(func() {}) != nil {
+		t.Skip("root cannot become another user here")
+	}
+	ownsData := fmt.Sprintf("chown %d data", user.ID)
 	for _, tt := range []struct {
 		systemd      int
 		unit, damage string
@@ -60,6 +68,13 @@ func TestFilesAreTriedAsTheService(t *testing.T) {
 		{systemd: 219, damage: "rm log/*; chmod 555 log", want: "warn cannot write ./log Other programs"},
 		{systemd: 219, damage: "mv log smppbridge; sed -i s,/log/,/smppbridge/, node.yaml; chmod 555 smppbridge", want: "warn cannot write ./smppbridge Run: install -d"},
 		{systemd: 219, damage: "mkdir -m 0 data/lost+found"},
+		{systemd: 219, damage: "rm secret"},
+		{systemd: 247, damage: `sed -i "s,: secret,: $PWD/secret," node.yaml; chmod 0 secret`, want: "fail cannot read ./secret Run: chown root:"},
+		{systemd: 219, damage: "mkdir disk; mv data disk; sed -i s,/data,/disk/data, node.yaml; chmod 666 disk", want: "fail cannot write ./disk/data Move it, or open the way to it: chmod a+x ./disk\n"},
+		{systemd: 219, unit: "ProtectHome=yes", damage: "rm -r data; ln -s /home data", want: "fail cannot write ./data Move it. The"},
+		{systemd: 235, unit: managesData, damage: "rm -r data; chmod 555 ."},
+		{systemd: 235, unit: managesData, damage: ownsData},
+		{systemd: 235, unit: managesData, damage: ownsData + "; chmod 444 data/state.db", want: "fail cannot write ./data/state.db"},
 		{systemd: 219, damage: "chmod 444 log/messages.log", want: "warn cannot write ./log/messages.log"},
 		{systemd: 219, damage: "chmod 555 log", want: "warn cannot write ./log Other programs"},
 		{systemd: 219, unit: `ExecStart="./program" run`, want: "fail cannot read ./program Run: chgrp"},
@@ -74,14 +89,11 @@ func TestFilesAreTriedAsTheService(t *testing.T) {
 		t.Cleanup(func() { shell(t, dir, `chmod -R u+rwX . && rm -r "$PWD"`) })
 		shell(t, dir, serviceFolder+tt.damage)
 		d := doctor{Options: Options{File: filepath.Join(dir, "node.yaml"), Service: &Service{
-			Unit:     unit.Parse(fmt.Sprint("systemd ", tt.systemd), strings.ReplaceAll(tt.unit, "./", dir+"/")),
-			User:     runas.User{ID: cmp.Or(os.Geteuid(), 65534), Group: 65534},
+			Unit:     unit.Parse(fmt.Sprint("systemd ", tt.systemd), strings.NewReplacer("../", "../", "./", dir+"/").Replace(tt.unit)),
+			User:     user,
 			UserName: "sms",
 			Active:   tt.running && !tt.byHand,
 		}}}
-		if d.Service.User.Try(func() {}) != nil {
-			t.Skip("root cannot become another user here")
-		}
 		if !d.checkConfiguration() {
 			t.Fatal(d.findings)
 		}
@@ -120,6 +132,59 @@ func TestStoppedNodeOfAnotherUserIsLeftAlone(t *testing.T) {
 		if got := d.runsWithoutService(); got != tt.want {
 			t.Errorf("%+v: got %v", tt, got)
 		}
+	}
+}
+
+// A chown for the service would take the files away from a node that something else runs.
+func TestOnlyTheServicesNodeGetsAChown(t *testing.T) {
+	dir := t.TempDir()
+	shell(t, dir, serviceFolder)
+	for _, active := range []bool{true, false} {
+		service := &Service{Unit: unit.Parse("systemd 219", ""), User: runas.User{ID: os.Geteuid()}, Active: active}
+		d := doctor{Options: Options{File: filepath.Join(dir, "node.yaml"), Service: service}}
+		if !d.checkConfiguration() {
+			t.Fatal(d.findings)
+		}
+		d.running.DataDir = d.cfg.DataDir
+		d.failSecret(filepath.Join(dir, "key"), credfile.ErrOpen, "")
+		d.checkService()
+		got := fmt.Sprint(d.findings)
+		if strings.Contains(got, "chown") != active || strings.Contains(got, otherRunnerAdvice) == active {
+			t.Errorf("active = %t: got %s", active, got)
+		}
+	}
+}
+
+func TestFilesThatCannotBeTriedAreNotCalledFine(t *testing.T) {
+	d := doctor{Options: Options{Service: &Service{User: runas.User{ID: -1}, Active: true}}}
+	d.checkService()
+	if len(d.findings) != 1 || d.findings[0].Result != Warn || !strings.Contains(d.findings[0].Advice, "sudo") {
+		t.Errorf("got %v, want one warning that names sudo", d.findings)
+	}
+}
+
+func TestServiceOfAUnit(t *testing.T) {
+	nobody, err := runas.Lookup("nobody")
+	if err != nil {
+		t.Skip(err)
+	}
+	dir := t.TempDir()
+	shell(t, dir, `printf '#!/bin/sh\n[ "$2" = is-enabled ]\n' >systemctl; chmod +x systemctl`)
+	t.Setenv("PATH", dir)
+	with := func(lines string) *Service {
+		return serviceOf(unit.Parse("systemd 252", "ExecStart=/opt/smppbridged\n"+lines))
+	}
+	for _, lines := range []string{"", "User=root", "User=no-such-user"} {
+		if s := with(lines); s != nil {
+			t.Errorf("%q: got %+v, want no service", lines, s)
+		}
+	}
+	s := with("User=nobody\nGroup=71\nSupplementaryGroups=72 73")
+	if s == nil || s.UserName != "nobody" || s.User.ID != nobody.ID || s.Active || !s.Enabled {
+		t.Fatalf("got %+v, want an enabled, stopped service of nobody", s)
+	}
+	if want := append(nobody.Groups, 71, 72, 73); !slices.Equal(s.User.Groups, want) {
+		t.Errorf("groups = %v, want %v", s.User.Groups, want)
 	}
 }
 
