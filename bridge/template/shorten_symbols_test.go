@@ -77,6 +77,9 @@ func TestShortenWritesWhatSymbolsMean(t *testing.T) {
 		{35, "切换http://a.cn/x→10.0.0.2失败", "切换…->…失败"},
 		{5, "切换10.0.0.1→备库", "切换…备库"},
 		{3, "状态✅→❌", "状态…"},
+		{35, "尿蛋白➕➕➕请复查", "尿蛋白+++请复查"},
+		{7, "尿蛋白➕➕➕请复查", "尿蛋白…请复查"}, // One plus is another result.
+		{4, "❶❶号泵", "…号泵"},
 		{5, "①号✅泵❌", "①号√泵×"},
 	} {
 		if got := shortener(t, tt.max)(tt.value); got != tt.want {

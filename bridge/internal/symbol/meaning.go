@@ -89,8 +89,8 @@ func Without(v string, unwanted func(rune) bool) Forms {
 	}
 }
 
-// meaningOfGap joins the meanings of a gap's symbols. One character cannot stand for two meanings,
-// or for a meaning and omitted words. The terse form is then an omission.
+// meaningOfGap joins the meanings of a gap's symbols. One character cannot stand for a meaning and
+// omitted words, or for two symbols: ➕➕ is not ➕. The terse form is then an omission.
 func meaningOfGap(gap string, hasEmpty bool) meaning {
 	var spelled strings.Builder
 	var terse, previous rune
@@ -101,7 +101,7 @@ func meaningOfGap(gap string, hasEmpty bool) meaning {
 		switch {
 		case known && !decorates:
 			spelled.WriteString(m.spelled)
-			mixed = mixed || terse != 0 && terse != m.terse
+			mixed = mixed || terse != 0
 			terse = m.terse
 		case c == emojiStyle, strings.HasSuffix(spelled.String(), string(Omission)):
 		case c <= ' ': // A blank tells to which word a mark belongs.
