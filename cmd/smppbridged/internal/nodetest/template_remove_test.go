@@ -51,6 +51,31 @@ func TestConsoleRemovesATemplate(t *testing.T) {
 	})
 }
 
+func TestPauseIsAProblemOnlyWhileThePolicyHasItsObject(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		const spare = `  - {name: spare, endpoint: "127.0.0.1:1", plain: true}` + "\naccounts:"
+		s := StartSystem(t, removableNotices)
+		root, original := rootOf(s), strings.Replace(string(s.Opts.Policy), "binds: 5", "dry_run: true", 1)
+		withSpare := adminapi.PolicyRequest{Document: strings.Replace(original, "accounts:", spare, 1)}
+		wantListed := func(want bool) {
+			wait(t, t.Context(), time.Minute)
+			for _, name := range []string{"spare", "SMS_100000003"} {
+				Want(t, "the pause of "+name+" is a problem", listsProblem(problemsFor(root), "Braked", name), want)
+			}
+			awaitProblem(s, "Braked", "dry-run")
+		}
+		postPolicy(s, withSpare, 200)
+		root.expect(200, `POST /v1/brakes {"kind":"template","name":"SMS_100000003"}`, `POST /v1/brakes {"kind":"route","name":"spare"}`)
+		root.expect(200, `POST /v1/brakes {"kind":"route","name":"dry-run"}`)
+		wantListed(true)
+		postPolicy(s, adminapi.PolicyRequest{Document: original}, 200)
+		root.expect(200, removeNotices)
+		wantListed(false)
+		postPolicy(s, withSpare, 200)
+		wantListed(true)
+	})
+}
+
 func TestTemplateStaysWhileThePolicyNeedsIt(t *testing.T) {
 	InFakeTime(t, func(t *testing.T) {
 		s := StartSystem(t, removableNotices)

@@ -106,13 +106,17 @@ func (m *Monitor) hideEffects(found []finding, now time.Time) {
 	}
 }
 
-// dropRemoved forgets the problems of accounts, and the refusals of routes, that the policy lacks.
-// Their pauses, receipts and metrics outlast a removal.
+// dropRemoved forgets the problems of accounts, the refusals of routes, and the pauses of templates
+// and routes, that the policy lacks. Their pauses, receipts and metrics outlast a removal.
 func (m *Monitor) dropRemoved() {
 	p := m.opts.Policy()
 	if p == nil {
 		return
 	}
+	maps.DeleteFunc(m.active, func(_ findingID, f finding) bool {
+		// No policy lists the route of dry runs.
+		return f.rule.Effect == alerts.Paused && !inPolicy(f, p) && f.Object != configs.RouteDryRun
+	})
 	known := make(map[string]bool, len(p.Accounts))
 	for i := range p.Accounts {
 		known[p.Accounts[i].SystemID] = true
