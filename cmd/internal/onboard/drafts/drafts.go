@@ -38,8 +38,15 @@ const OptOut = "拒收请回复R"
 // Separators are the marks that are left over when a clause is cut from the end of a text.
 const Separators = "，,；;、/ \t\r\n"
 
-// FilingFlags are the flags without which "smppctl template file" refuses. Hints show them.
-const FilingFlags = "--key-file AccessKey.csv --website https://YOUR-SITE"
+// Hints show these flags of "smppctl template file". The user replaces the words in capitals.
+const (
+	FilingFlags  = "--key-file AccessKey.csv --website https://YOUR-SITE"        // for all drafts
+	ContactFlags = "--company YOUR-COMPANY --organization-code YOUR-CREDIT-CODE" // to declare phone numbers
+	ProofFlags   = "--proof YOUR-PROOF"                                          // for promotions
+)
+
+// Unreplaced matches a flag's value that is still the one of the hint.
+var Unreplaced = regexp.MustCompile(`(?i)^(https?://)?YOUR-(SITE|COMPANY|CREDIT-CODE|PROOF)/?$`)
 
 // A State is an approval status at Alibaba Cloud. Both drafts and SMS signatures (sender names)
 // have one.

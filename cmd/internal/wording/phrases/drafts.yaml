@@ -85,3 +85,4 @@
 '  note: the auditor needs an invented value for ${%s}. Answer "example %[1]s VALUE".': '  提示：审核需要 ${%s} 的虚构取值，请输入“example %[1]s 取值”。'
 '${%s} does not take this value': '${%s} 不接受该取值'
 '       warning: the auditor gets no plausible value for ${%s}; give that variable an example in the drafts file': '       警告：提交审核的示例中 ${%s} 没有合理的取值，请在草稿文件中为该变量填写 example'
+'%s is only a placeholder: replace it with your company''s own value': '%s 只是占位文字，请换成贵公司的真实信息'

@@ -182,6 +182,8 @@ move.download.what.one: ["The file has the draft as this page shows it, without 
 move.download.button: ["Download drafts.yaml", "下载 drafts.yaml"]
 move.download.filing: ["Review and file them in the folder with that file:", "在文件所在的目录运行以下命令，确认并批量申请："]
 move.download.key: ["AccessKey.csv has a key that may file templates. The nodes do not need that key, so do not give it to them. YOUR-SITE is your company's website, for the auditor.", "AccessKey.csv 是有权申请模板的 AccessKey。节点不需要该权限，请不要把它交给节点。YOUR-SITE 请换成公司网站，供审核使用。"]
+move.download.contacts: ["To declare the drafts' phone numbers, replace YOUR-COMPANY and YOUR-CREDIT-CODE with the name and the unified social credit code of their company.", "草稿中的电话号码需要报备：请把 YOUR-COMPANY 和 YOUR-CREDIT-CODE 换成号码所属企业的名称和统一社会信用代码。"]
+move.download.proof: ["For promotions, replace YOUR-PROOF with the OSS key of an uploaded proof that the recipients agreed. Without --proof, they are skipped.", "推广短信须先上传用户同意接收的证明，再把 YOUR-PROOF 换成该文件在 OSS 中的名称。去掉 --proof 则跳过推广短信。"]
 move.download.rejected: ["To correct the rejected drafts, run the first command again with --rejected.", "如需修改未通过审核的草稿，请加上 --rejected 再运行一次第一条命令。"]
 move.download.adopting: ["If you change a wording in the review, this page may not recognise its template. Keep the file, and add the template after the audit with:", "如果在 review 中修改了措辞，本页可能认不出该模板。请保留该文件，审核通过后用以下命令添加："]
 move.download.left: ["Download these texts", "下载这些短信"]

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strconv"
 
+	"smppbridge/bridge/aliyun"
 	"smppbridge/bridge/provider"
 	"smppbridge/cmd/internal/onboard/check"
 	"smppbridge/cmd/internal/onboard/drafts"
@@ -123,16 +124,17 @@ type offerForm struct {
 
 // A draftForm has a draft's answers to the form in Alibaba Cloud's console.
 type draftForm struct {
-	Draft        *drafts.Draft
-	Signature    missing.Signature
-	Name, Remark string
-	Open         []string // the variables of Remark that the admin must fill in
-	Dropped      []string
-	Variables    []draftVariable
-	Findings     []draftFinding
-	Faulty       bool   // a finding is an error
-	Futile       string // the cure, if the bridge would refuse every value
-	IsOther      bool   // it is not the preselected choice
+	Draft       *drafts.Draft
+	Signature   missing.Signature
+	Application aliyun.TemplateApplication
+	Undeclared  []string // the variables whose phone numbers the admin must declare
+	Open        []string // the variables of Application.Remark that the admin must fill in
+	Dropped     []string
+	Variables   []draftVariable
+	Findings    []draftFinding
+	Faulty      bool   // a finding is an error
+	Futile      string // the cure, if the bridge would refuse every value
+	IsOther     bool   // it is not the preselected choice
 }
 
 type draftVariable struct {
@@ -294,19 +296,20 @@ func newDraftForm(r *request, d *drafts.Draft, sign missing.Signature) *draftFor
 	if d == nil {
 		return nil
 	}
-	form := &draftForm{Draft: d, Signature: sign, Name: d.Name(), Dropped: missing.Dropped(d.ClientText, d.Text)}
+	form := &draftForm{Draft: d, Signature: sign, Application: check.Application(d),
+		Undeclared: check.Undeclared(d), Dropped: missing.Dropped(d.ClientText, d.Text)}
 	if err := check.Unsendable(d); err != nil {
 		form.Futile = r.words.Explain(err)
 	}
 	for _, variable := range d.UsedVariables() {
-		attribute, _ := drafts.LookupAttribute(d.Class, variable.Attribute) // The drafter chooses allowed ones.
+		attribute, _ := drafts.LookupAttribute(d.Class, form.Application.Attributes[variable.Name]) // The drafter chooses allowed ones.
 		form.Variables = append(form.Variables, draftVariable{variable.Name, attribute})
 	}
-	var example string
+	var example string // Unlike the command, a person can fill in the values that no rule can invent.
 	if len(form.Variables) > 0 && !d.IsVerbatim() {
 		example, form.Open = check.ForAuditor(d)
 	}
-	form.Remark = check.Remark(d, example)
+	form.Application.Remark = check.Remark(d, example)
 	findings := check.Draft(d)
 	form.Faulty = findings.HasError()
 	for _, f := range findings {

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"smppbridge/bridge/provider"
+	"smppbridge/cmd/internal/onboard/check"
 	"smppbridge/cmd/internal/onboard/drafts"
 	"smppbridge/cmd/internal/spreadsheet"
 	"smppbridge/cmd/internal/wording"
@@ -25,9 +26,10 @@ const draftsHeader = `# Proposed templates, without sample texts. Fixed text can
 type draftsDownload struct {
 	Drafts []*drafts.Draft
 	// Each command is a list of words, because a line must not break inside a flag.
-	Filing      [][]string // review and file the drafts
-	Adopting    [][]string // add a template whose wording was changed in the review
-	HasRejected bool
+	Filing   [][]string // review and file the drafts
+	Adopting [][]string // add a template whose wording was changed in the review
+
+	HasRejected, HasContacts, NeedsProof bool
 }
 
 func newDraftsDownload(account string, rows []groupView) draftsDownload {
@@ -35,7 +37,6 @@ func newDraftsDownload(account string, rows []groupView) draftsDownload {
 		return append([]string{"smppctl", "template", name, draftsFile}, flags...)
 	}
 	v := draftsDownload{
-		Filing:   [][]string{command("review"), command("file", strings.Fields(drafts.FilingFlags)...)},
 		Adopting: [][]string{command("follow"), command("adopt", "--account", wording.ShellWord(account))},
 	}
 	for _, row := range rows {
@@ -45,7 +46,17 @@ func newDraftsDownload(account string, rows []groupView) draftsDownload {
 		d := row.draftToFile()
 		d.ID = len(v.Drafts) + 1
 		v.Drafts, v.HasRejected = append(v.Drafts, d), v.HasRejected || d.State == drafts.Rejected
+		v.HasContacts = v.HasContacts || len(row.Form.Application.Contacts) > 0
+		v.NeedsProof = v.NeedsProof || check.NeedsProof(row.Form.Application)
 	}
+	flags := drafts.FilingFlags
+	if v.HasContacts {
+		flags += " " + drafts.ContactFlags
+	}
+	if v.NeedsProof {
+		flags += " " + drafts.ProofFlags
+	}
+	v.Filing = [][]string{command("review"), command("file", strings.Fields(flags)...)}
 	return v
 }
 
@@ -54,6 +65,11 @@ func newDraftsDownload(account string, rows []groupView) draftsDownload {
 func (v *groupView) draftToFile() *drafts.Draft {
 	d := new(*v.Form.Draft)
 	d.RemoveSamples()
+	for i, variable := range v.Form.Draft.Variables {
+		if d.Uses(variable.Name) { // The command declares the same numbers as the page.
+			d.Variables[i].Hotlines = variable.Hotlines
+		}
+	}
 	d.Texts = v.Texts
 	states := map[provider.AuditState]drafts.State{provider.AuditPending: drafts.InAudit, provider.AuditRejected: drafts.Rejected}
 	if filed := v.Filed; filed != nil && states[filed.State] != drafts.Unfiled {

@@ -3,7 +3,6 @@ package filing
 import (
 	"cmp"
 	"slices"
-	"strings"
 	"time"
 
 	"smppbridge/bridge/aliyun"
@@ -92,58 +91,32 @@ func (f *Filer) checkApplication(a aliyun.TemplateApplication, account provider.
 		return s.Name == a.Signature && s.State.Passed() && !s.CodesOnly
 	}):
 		return textfile.Errorf("its signature %s is for one-time codes only (验证码类型); it needs a general signature", a.Signature)
-	case a.Class == drafts.Promotion && len(a.Proofs) == 0 && !f.Simulator:
+	case check.NeedsProof(a) && len(a.Proofs) == 0 && !f.Simulator:
 		return textfile.Errorf("a promotion needs proof that the recipients agreed; pass --proof, or file it in Alibaba Cloud's console")
 	}
 	return nil
 }
 
-// application builds the API request for a draft. The request reveals no real message texts,
-// and no values of variables but their listed hotlines.
+// application adds the facts about the company to a draft's application.
 func (f *Filer) application(d *drafts.Draft, defaultSignature string) aliyun.TemplateApplication {
-	a := aliyun.TemplateApplication{Name: d.Name(), Text: d.Text, Class: d.Class, International: d.International,
-		Signature: cmp.Or(d.Signature, defaultSignature), Website: f.Website, Remark: check.Remark(d, check.Example(d)), Attributes: map[string]string{}}
-	// A request with a template code updates the existing template. A cancelled template must
-	// be created again, so it gets no template code.
-	if d.State != drafts.Cancelled {
-		a.Code = d.Code
-	}
-	for _, v := range d.UsedVariables() {
-		a.Attributes[v.Name] = v.Attribute
-	}
+	a := check.Application(d)
+	a.Signature, a.Website = cmp.Or(a.Signature, defaultSignature), f.Website
 	if d.Class == drafts.Promotion {
 		a.Proofs = f.Proofs
 	}
-	if f.Company != "" && !d.International {
-		a.Contacts = f.contacts(d)
+	if f.Company == "" {
+		a.Contacts = nil
+	}
+	for i := range a.Contacts {
+		c := &a.Contacts[i]
+		c.Company, c.OrganizationCode, c.Reason = f.Company, f.OrganizationCode, f.CompanyReason
 	}
 	return a
 }
 
-// contacts returns the hotline and landline numbers in a draft's fixed text, and those listed for
-// its variables. Carriers may block a template whose phone numbers were not declared.
-func (f *Filer) contacts(d *drafts.Draft) (list []aliyun.Contact) {
-	add := func(kind, number, variable string) {
-		c := aliyun.Contact{Type: kind, Content: number, Variable: variable,
-			Company: f.Company, OrganizationCode: f.OrganizationCode, Reason: f.CompanyReason}
-		if !slices.Contains(list, c) {
-			list = append(list, c)
-		}
-	}
-	for _, h := range template.Hotlines(drafts.Placeholder.ReplaceAllString(d.Text, "\n")) {
-		add(h.Type, h.Number, "")
-	}
-	for _, v := range d.UsedVariables() {
-		for _, number := range v.Hotlines {
-			add(check.HotlineType(number), number, v.Name)
-		}
-	}
-	return list
-}
-
 // printContacts lists the phone numbers of a draft, and warns of those that stay undeclared.
 func (f *Filer) printContacts(d *drafts.Draft) {
-	for _, c := range f.contacts(d) {
+	for _, c := range check.Application(d).Contacts {
 		switch {
 		case f.Company == "":
 			f.say("       warning: carriers may block an undeclared phone number (%s); pass --company and --organization-code", c.Content)
@@ -153,9 +126,7 @@ func (f *Filer) printContacts(d *drafts.Draft) {
 			f.say("       declares %s as %s", c.Content, c.Type)
 		}
 	}
-	for _, v := range d.UsedVariables() {
-		if len(v.Hotlines) == 0 && (strings.HasPrefix(v.Attribute, "phone_number") || strings.HasPrefix(v.Kind, "phone")) {
-			f.say("       warning: carriers may block an undeclared phone number in ${%s}; list its numbers under the variable's key hotlines", v.Name)
-		}
+	for _, name := range check.Undeclared(d) {
+		f.say("       warning: carriers may block an undeclared phone number in ${%s}; list its numbers under the variable's key hotlines", name)
 	}
 }

@@ -30,6 +30,9 @@ func (f *Filer) Templates(ctx context.Context, file *drafts.File) error {
 	case !f.Simulator && f.Website == "":
 		return textfile.Errorf("the audit needs the address of your company's website: pass --website")
 	}
+	if err := f.checkReplaced(); err != nil {
+		return err
+	}
 	account, err := f.Refresh(ctx, file)
 	if err != nil {
 		return err
@@ -54,6 +57,24 @@ func (f *Filer) Templates(ctx context.Context, file *drafts.File) error {
 	if len(open) > postponed {
 		return textfile.Errorf("%d agreed drafts were skipped, refused or not answered; see above", len(open)-postponed)
 	}
+	return nil
+}
+
+// checkReplaced refuses the values that were copied from a hint. A rehearsal needs no facts about
+// the company, so it goes on without them.
+func (f *Filer) checkReplaced() error {
+	isCopied := drafts.Unreplaced.MatchString
+	values := append([]string{f.Website, f.Company, f.OrganizationCode}, f.Proofs...)
+	if at := slices.IndexFunc(values, isCopied); at >= 0 && !f.Simulator {
+		return textfile.Errorf("%s is only a placeholder: replace it with your company's own value", values[at])
+	}
+	if isCopied(f.Website) {
+		f.Website = ""
+	}
+	if isCopied(f.Company) || isCopied(f.OrganizationCode) {
+		f.Company = ""
+	}
+	f.Proofs = slices.DeleteFunc(f.Proofs, isCopied)
 	return nil
 }
 
