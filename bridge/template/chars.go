@@ -5,6 +5,8 @@ import (
 	"strings"
 	"unicode"
 	"unicode/utf8"
+
+	"smppbridge/bridge/internal/symbol"
 )
 
 // hasURL reports whether the value v contains a URL or an IP address. Alibaba Cloud's API
@@ -79,6 +81,10 @@ func isEmail(v string) bool {
 func (r VarRule) badCharacter(v string) bool {
 	return r.Kind == Any && strings.ContainsFunc(v, refusedRune)
 }
+
+// UncommonSymbols returns the symbols of v that Alibaba Cloud may refuse, such as → ① ², each once.
+// Its rule is not published, so a Set refuses none of them for that reason.
+func UncommonSymbols(v string) string { return distinctRunes(v, symbol.Uncommon) }
 
 // refusedRune reports whether the API rejects c in all variables (isv.UNSUPPORTED_CONTENT). The
 // API rejects emoji, and some brackets and symbols that its documentation lists. For

@@ -121,6 +121,7 @@ func Draft(d *drafts.Draft) (fs Findings) {
 	if !d.International {
 		var risks Findings
 		risks.risks(d)
+		risks.fixedSymbols(d, fs)
 		for _, f := range risks {
 			f.advice = true
 			fs = append(fs, f)

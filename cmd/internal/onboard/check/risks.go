@@ -2,8 +2,10 @@ package check
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 
+	"smppbridge/bridge/template"
 	"smppbridge/cmd/internal/onboard/drafts"
 	"smppbridge/configs/textfile"
 )
@@ -37,6 +39,19 @@ func (fs *Findings) risks(d *drafts.Draft) {
 			fs.warn("has mobile numbers in ${%s}: Alibaba Cloud allows none as a contact, and they cannot be declared; "+
 				"use a landline or service number, or delete that part from the text that you file", v.Name)
 		}
+		if v.Holds == drafts.Symbols {
+			fs.warn("has symbols such as → ① ² in ${%s}: Alibaba Cloud may refuse to send these texts, even after the audit", v.Name)
+		}
+	}
+}
+
+// fixedSymbols warns of the uncommon symbols in the fixed text that no earlier error names.
+func (fs *Findings) fixedSymbols(d *drafts.Draft, earlier Findings) {
+	symbols := slices.DeleteFunc([]rune(template.UncommonSymbols(d.Text)), func(c rune) bool {
+		return slices.ContainsFunc(earlier, func(f Finding) bool { return f.Error && strings.ContainsRune(f.Text, c) })
+	})
+	if len(symbols) > 0 {
+		fs.warn("has the symbols %q, which Alibaba Cloud may refuse: replace them in the text that you file", string(symbols))
 	}
 }
 

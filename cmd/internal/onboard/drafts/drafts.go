@@ -145,6 +145,7 @@ type Variable struct {
 const (
 	Mobiles   = "mobiles"   // mobile numbers for the reader to call
 	Addresses = "addresses" // a web or IP address in every value
+	Symbols   = "symbols"   // an uncommon symbol in some value
 )
 
 // These words begin the names of variables.

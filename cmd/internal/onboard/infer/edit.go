@@ -1,6 +1,7 @@
 package infer
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -96,7 +97,11 @@ func (e *Editor) Apply(edits []Edit) (*drafts.Draft, error) {
 		for _, edit := range edits {
 			if edit.Part == i && !edit.Fixes() && edit.From >= done && e.Words(edit) != "" {
 				w.fixed += part[done:edit.From]
-				w.addVariable(w.newVariable())
+				v := w.newVariable()
+				if hasSymbols(e.Words(edit)) {
+					v.Holds = drafts.Symbols
+				}
+				w.addVariable(v)
 				done = edit.To
 			}
 		}
@@ -141,12 +146,14 @@ func (w *rewording) addVariable(v drafts.Variable) {
 	if last := len(w.variables) - 1; last >= 0 && strings.TrimSpace(w.fixed) == "" {
 		earlier := w.variables[last]
 		w.text, w.fixed, w.variables = strings.TrimSuffix(w.text, "${"+earlier.Name+"}"), "", w.variables[:last]
+		holds := cmp.Or(earlier.Holds, v.Holds)
 		switch {
 		case isOpen(earlier):
 			v = earlier
 		case !isOpen(v):
 			v = w.newVariable()
 		}
+		v.Holds = holds
 	}
 	w.text, w.fixed = w.text+acceptedMarks.Replace(w.fixed)+"${"+v.Name+"}", ""
 	w.variables = append(w.variables, v)

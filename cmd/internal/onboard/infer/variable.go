@@ -131,6 +131,8 @@ func describeVariable(class, before, after string, s slot) drafts.Variable {
 		v.Holds = drafts.Addresses
 	case 5*mobiles > len(values) && !noContact.MatchString(before):
 		v.Holds = drafts.Mobiles
+	case slices.ContainsFunc(distinct, hasSymbols):
+		v.Holds = drafts.Symbols
 	}
 	switch {
 	case s.private || s.token == oneTimeCode: // Nobody should be advised to make them fixed text.
@@ -144,6 +146,8 @@ func describeVariable(class, before, after string, s slot) drafts.Variable {
 	}
 	return v
 }
+
+func hasSymbols(value string) bool { return template.UncommonSymbols(value) != "" }
 
 // GuessKind returns the policy's kind for a variable whose attribute is unknown. The arguments are
 // the fixed texts around the variable, and its values. The kind is a general one, because the

@@ -86,3 +86,5 @@
 '${%s} does not take this value': '${%s} 不接受该取值'
 '       warning: the auditor gets no plausible value for ${%s}; give that variable an example in the drafts file': '       警告：提交审核的示例中 ${%s} 没有合理的取值，请在草稿文件中为该变量填写 example'
 '%s is only a placeholder: replace it with your company''s own value': '%s 只是占位文字，请换成贵公司的真实信息'
+'has symbols such as → ① ² in ${%s}: Alibaba Cloud may refuse to send these texts, even after the audit': '${%s} 的取值含有 → ① ² 之类的符号，即使模板通过审核，阿里云也可能拒发这些短信'
+'has the symbols %q, which Alibaba Cloud may refuse: replace them in the text that you file': '含有阿里云可能不接受的符号 %q，请在申请时替换'

@@ -220,7 +220,7 @@ func (f *finder) addUndrafted(m *member) {
 	case near != nil:
 		f.add(groupKey{cause: Near, code: near.Code}, m)
 		f.left = append(f.left, m)
-	case m.today.obstacle.cause.isAboutSignature(): // Otherwise the fallback template would send it.
+	case m.today.obstacle.cause.isAboutSignature(), m.today.obstacle.cause == OddSymbol: // Otherwise the fallback template would send it.
 		f.addObstructed(m)
 	case template.HasURL(m.text):
 		f.add(groupKey{cause: Link}, m)

@@ -80,6 +80,7 @@ const (
 	BadCode      Cause = "bad_code"      // the policy accepts a code in Variable that Alibaba Cloud refuses
 	OddAmount    Cause = "odd_amount"    // Variable has commas or a sign, and may have the attribute money
 	LongValue    Cause = "long_value"    // Variable is longer than Alibaba Cloud usually allows
+	OddSymbol    Cause = "odd_symbol"    // a value has a symbol that Alibaba Cloud may refuse
 )
 
 func (c Cause) isAboutSignature() bool {
@@ -113,7 +114,7 @@ type Group struct {
 
 func (g *Group) outcome() Outcome {
 	switch g.Cause {
-	case OddAmount, LongValue:
+	case OddAmount, LongValue, OddSymbol:
 		return Unsure
 	case KindRefuses, NoSignature, BadSignature, CodesOnly, Unregistered, NoRoute, NoValue:
 		return Blocked

@@ -191,6 +191,8 @@ func (c *cloud) obstacle(t *policy.Template, s submission) (doubt groupKey) {
 			return groupKey{BadCode, s.code, name}
 		case kind == template.Free.String() && template.HasURL(value):
 			return groupKey{cause: BadCharacter, code: s.code}
+		case template.UncommonSymbols(value) != "" || doubt.cause == OddSymbol: // It outweighs the other doubts.
+			doubt = groupKey{cause: OddSymbol, code: s.code}
 		case utf8.RuneCountInString(value) > template.DefaultRule().Max:
 			doubt = groupKey{LongValue, s.code, name}
 		case oddAmount.MatchString(value) && listed.mayBeMoney(kind) && isAmount(t.Text, name, []string{value}):
