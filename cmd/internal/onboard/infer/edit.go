@@ -7,7 +7,6 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"smppbridge/bridge/template"
 	"smppbridge/cmd/internal/onboard/check"
 	"smppbridge/cmd/internal/onboard/drafts"
 	"smppbridge/configs/textfile"
@@ -165,12 +164,10 @@ func isOpen(v drafts.Variable) bool { return strings.HasPrefix(v.Name, drafts.Te
 // newVariable returns a variable that takes any value. One value does not tell its attribute: 高血压
 // looks like a name.
 func (w *rewording) newVariable() drafts.Variable {
-	v := drafts.Variable{Name: drafts.TextName, Attribute: drafts.ChooseAttribute(drafts.Notice, nil)}
+	v := widened(drafts.Variable{Name: drafts.TextName})
 	for n := 2; slices.ContainsFunc(w.taken, func(other drafts.Variable) bool { return other.Name == v.Name }); n++ {
 		v.Name = drafts.TextName + strconv.Itoa(n)
 	}
-	rule, _ := template.AttributeRule(v.Attribute)
-	v.Kind, v.Min, v.Max = rule.Kind.String(), rule.Min, rule.Max
 	w.taken = append(w.taken, v)
 	return v
 }

@@ -1,6 +1,7 @@
 package infer
 
 import (
+	"cmp"
 	"maps"
 	"regexp"
 	"slices"
@@ -78,6 +79,28 @@ func most(values []string, form *regexp.Regexp) bool {
 		}
 	}
 	return 5*matches >= 4*tested
+}
+
+// draftVariable returns a draft's variable, with an example. The attributes for names are too narrow
+// for 阿依古丽·买买提 or a foreign name, and a sample seldom has one.
+func draftVariable(class, before, after string, s slot) drafts.Variable {
+	v := describeVariable(class, before, after, s)
+	v.Example = inventValue(v, before, after, s.values)
+	if v.Attribute == "name" || v.Attribute == "user_nick" {
+		return widened(v)
+	}
+	return v
+}
+
+// widened returns the variable with the attribute that takes any value. It keeps its example.
+func widened(v drafts.Variable) drafts.Variable {
+	widest := drafts.ChooseAttribute(drafts.Notice, nil)
+	if narrow, _ := drafts.LookupAttribute(drafts.Notice, v.Attribute); narrow.Name != widest {
+		v.Example = cmp.Or(v.Example, narrow.Example)
+	}
+	rule, _ := template.AttributeRule(widest)
+	v.Attribute, v.Kind, v.Min, v.Max = widest, rule.Kind.String(), rule.Min, rule.Max
+	return v
 }
 
 // describeVariable chooses a name and an attribute for a variable. It uses the first suitable

@@ -48,8 +48,7 @@ func (c cluster) draft(l layout) *drafts.Draft {
 		if class == drafts.OTP && i != code {
 			class = drafts.Notice
 		}
-		v := describeVariable(class, l.fixed[i], l.fixed[i+1], s)
-		v.Example = inventValue(v, l.fixed[i], l.fixed[i+1], s.values)
+		v := draftVariable(class, l.fixed[i], l.fixed[i+1], s)
 		if class != drafts.OTP {
 			if uses[v.Name]++; uses[v.Name] > 1 {
 				v.Name += strconv.Itoa(uses[v.Name])

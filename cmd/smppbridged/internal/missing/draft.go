@@ -96,9 +96,9 @@ func (f *finder) noteNames(ties []tie) {
 	}
 }
 
-// takingCommas returns the variables of the template for which its draft has asked for the
+// filedAsOthers returns the variables of the template for which its draft has asked for the
 // attribute "others". The zero tie has none.
-func (t tie) takingCommas() (names []string) {
+func (t tie) filedAsOthers() (names []string) {
 	if t.draft == nil {
 		return nil
 	}

@@ -90,7 +90,7 @@ func (f *finder) describe(g *Group, o *Offer) {
 		}
 	}
 	if !t.InPolicy {
-		o.guessKinds(values, codeVariable(f.unadopted[t.Code]), f.filedAs[t.Code].takingCommas())
+		o.guessKinds(values, codeVariable(f.unadopted[t.Code]), f.filedAs[t.Code].filedAsOthers())
 		for _, v := range o.Variables {
 			if v.Kinds[0] == decimal && !isDropped(v.Name) {
 				o.Amounts = append(o.Amounts, v.Name)
@@ -136,12 +136,12 @@ const decimal = "decimal" // the kind that sends an amount without its commas
 // widerKinds lists the steps between a kind and the kind "any".
 var widerKinds = map[string][]string{decimal: {"number"}, codeAttribute: {"alnum"}}
 
-func (o *Offer) guessKinds(values map[string][]string, codeVariable string, takingCommas []string) {
+func (o *Offer) guessKinds(values map[string][]string, codeVariable string, asOthers []string) {
 	text := o.matching.Text
 	o.matching.Vars = map[string]template.VarRule{}
 	for _, name := range variablesOf(text) {
 		var kind string
-		keepsCommas := mayBeLists(values[name]) || slices.Contains(takingCommas, name)
+		keepsCommas := mayBeLists(values[name]) || slices.Contains(asOthers, name)
 		switch {
 		case name == codeVariable:
 			kind = codeAttribute
@@ -156,6 +156,9 @@ func (o *Offer) guessKinds(values map[string][]string, codeVariable string, taki
 		}
 		if kind == decimal && keepsCommas { // The draft's commas were in the texts of another group.
 			kind = template.Number.String()
+		}
+		if kind == template.Name.String() && slices.Contains(asOthers, name) { // It takes 王* and 李四(2床) too.
+			kind = template.Any.String()
 		}
 		o.matching.Vars[name], _ = template.ParseRule(kind, 0, 0) // These kinds are valid.
 		kinds := slices.Concat([]string{kind}, widerKinds[kind], []string{template.Any.String()})
