@@ -26,4 +26,5 @@
 //   - survey.go: drafting in rounds, which finds rare kinds among many texts
 //   - sample.go: choosing some texts of each kind
 //   - edit.go: a person's turning of fixed text into variables, and back
+//   - variant.go: drafting a template again, for the values that it refuses
 package infer

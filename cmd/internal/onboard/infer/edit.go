@@ -164,10 +164,15 @@ func isOpen(v drafts.Variable) bool { return strings.HasPrefix(v.Name, drafts.Te
 // newVariable returns a variable that takes any value. One value does not tell its attribute: 高血压
 // looks like a name.
 func (w *rewording) newVariable() drafts.Variable {
-	v := widened(drafts.Variable{Name: drafts.TextName})
-	for n := 2; slices.ContainsFunc(w.taken, func(other drafts.Variable) bool { return other.Name == v.Name }); n++ {
-		v.Name = drafts.TextName + strconv.Itoa(n)
+	return widened(drafts.Variable{Name: w.newName(drafts.TextName)})
+}
+
+// newName reserves a name that begins with a word.
+func (w *rewording) newName(word string) string {
+	name := word
+	for n := 2; slices.ContainsFunc(w.taken, func(other drafts.Variable) bool { return other.Name == name }); n++ {
+		name = word + strconv.Itoa(n)
 	}
-	w.taken = append(w.taken, v)
-	return v
+	w.taken = append(w.taken, drafts.Variable{Name: name})
+	return name
 }

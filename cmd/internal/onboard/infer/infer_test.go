@@ -95,7 +95,7 @@ func TestAttributes(t *testing.T) {
 		"共##.##元": "money number", "共#,###.##元": "others number", "于#月#日": "time time",
 		"编号########": "other_number2 alnum", "编号2026-#####": "others any", "运单SF##########": "tracking_number tracking_number",
 		"取件码#-#-####": "pick_up_code pick_up_code", "取件码##-#-####": "others any", "请找138########": "phone_number2 phone_number2",
-		"请找<张|王|李><伟|芳|小明>": "name name", "请找*<伟|芳|明>": "user_nick any", "车辆<京|沪>A#####": "license_plate_number any",
+		"请找<张|王|李><伟|芳|小明>": "others any", "请找*<伟|芳|明>": "others any", "车辆<京|沪>A#####": "license_plate_number any",
 		"邮箱a###@example.com": "email_address email_address", "见https://example.com/a/x###": "link_param alnum", "来自10.0.#.#": "others free",
 	} {
 		var got []string

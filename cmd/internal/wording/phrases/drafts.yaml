@@ -88,3 +88,5 @@
 '%s is only a placeholder: replace it with your company''s own value': '%s 只是占位文字，请换成贵公司的真实信息'
 'has symbols such as → ① ² in ${%s}: Alibaba Cloud may refuse to send these texts, even after the audit': '${%s} 的取值含有 → ① ² 之类的符号，即使模板通过审核，阿里云也可能拒发这些短信'
 'has the symbols %q, which Alibaba Cloud may refuse: replace them in the text that you file': '含有阿里云可能不接受的符号 %q，请在申请时替换'
+'is for texts in which ${%s} is empty: check that they make sense': '用于 ${%s} 为空的短信，请确认这样的短信仍然通顺'
+'leaves out an emoji or a symbol: check that the texts keep their meaning': '省略了表情或符号，请确认短信的意思不变'

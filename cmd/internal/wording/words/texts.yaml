@@ -76,6 +76,8 @@ texts.cause.long_value: ["Alibaba Cloud may refuse these long values", "阿里�
 texts.cause.odd_symbol: ["Alibaba Cloud may refuse symbols such as → ① ²", "阿里云可能拒绝 → ① ² 之类的符号"]
 texts.cure.no_template: ["File this draft in Alibaba Cloud's console. If you change its wording, keep its name and its variables.", "请在阿里云控制台按以下草稿申请模板。如果修改措辞，须保留模板名称和变量名。"]
 texts.cure.near: ["Have the system's text corrected, or file this draft in Alibaba Cloud's console.", "请更正旧系统的短信内容，或在阿里云控制台按以下草稿申请新模板。"]
+texts.cure.variant: ["This draft takes the refused values. File it as a new template in Alibaba Cloud's console, with its name, its variables and their attributes. The old template stays.", "以下草稿可以接受这些取值。请在阿里云控制台按草稿的模板名称、变量名和变量属性申请一个新模板，原模板保留不动。"]
+texts.cure.or_widen: ["If the old attribute allows these values, you need no audit: widen the variable's kind in the policy instead.", "如果原有的变量属性本就允许这些取值，也可以不经审核，直接在策略中放宽变量类型。"]
 texts.cure.faulty: ["Correct its errors first, which are listed here. Keep its name and its variables.", "请先更正下面列出的错误，并保留模板名称和变量。"]
 texts.cure.no_draft: ["Have the system's text corrected. A new wording can get a draft after three texts.", "请更正旧系统的短信内容。如果这是新的措辞，收集到三条以上才可能生成草稿。"]
 texts.cure.pending: ["Wait for the audit, and then choose “Check now” above the table.", "请等待审核，然后点击表格上方的“刷新状态”。"]

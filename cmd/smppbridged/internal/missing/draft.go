@@ -13,9 +13,12 @@ import (
 
 // draft makes a group for each draft. It groups the other texts by the template that they resemble.
 func (f *finder) draft(members []*member) error {
-	texts, counts := make([]string, len(members)), make([]int, len(members))
-	for i, m := range members {
-		texts[i], counts[i] = m.text, m.count
+	var texts []string
+	var counts []int
+	for _, m := range members {
+		if m.refusal.cause != KindRefuses { // A wider variable is enough for these.
+			texts, counts = append(texts, m.text), append(counts, m.count)
+		}
 	}
 	result, err := infer.NewSurvey(texts)
 	if err != nil {
@@ -29,6 +32,7 @@ func (f *finder) draft(members []*member) error {
 	for i, d := range result.DraftOf {
 		draftOf[texts[i]] = d
 	}
+	result.Drafts = append(result.Drafts, f.draftVariants(members, draftOf)...)
 	f.edit(result.Drafts, members, draftOf)
 	ties := map[*drafts.Draft][]tie{}
 	for _, d := range result.Drafts {
@@ -171,12 +175,6 @@ func (f *finder) overfilled(t tie, g *Group) string {
 
 func (f *finder) addDraft(d *drafts.Draft, ties []tie, members []*member) {
 	first := members[0]
-	// A template for codes cannot carry a longer code, but a notice with the same wording can.
-	needsNotice := func(t *Template) bool { return t != nil && t.listedAs == drafts.OTP && d.Class != drafts.OTP }
-	if t := f.templates[first.refuser]; t != nil && wordingOf(t.Text) == wordingOf(d.ForClients().Text) && !needsNotice(t) {
-		f.add(groupKey{cause: BadValue, code: t.Code}, members...) // The same template would refuse the value again.
-		return
-	}
 	d.Signature = cmp.Or(d.Signature, f.account.SignName)
 	var approved, filed tie
 	for _, c := range ties {
@@ -186,7 +184,7 @@ func (f *finder) addDraft(d *drafts.Draft, ties []tie, members []*member) {
 			if filed.draft == nil || c.State == provider.AuditPending {
 				filed = c
 			}
-		case taken || needsNotice(t) && c.Code == first.refuser:
+		case taken || needsNotice(d, t) && c.Code == first.refusal.code:
 		case approved.draft == nil || f.templates[approved.Code].Abroad:
 			approved = c
 		}
@@ -205,7 +203,9 @@ func (f *finder) addDraft(d *drafts.Draft, ties []tie, members []*member) {
 	if other := f.filedFor(first.text); g.Filed == nil || other != nil && other.State == provider.AuditPending {
 		g.Filed = other
 	}
-	if g.Template != nil {
+	if f.variants[d] && first.refusal.code != "" {
+		g.Cause = first.refusal.cause
+	} else if g.Template != nil {
 		g.Cause = Near
 	}
 	f.report.Groups = append(f.report.Groups, g)
@@ -215,8 +215,8 @@ func (f *finder) addUndrafted(m *member) {
 	switch near, filed := f.nearest(m), f.filedFor(m.text); {
 	case filed != nil:
 		f.add(groupKey{cause: NoTemplate, other: filed.Code}, m).Filed = filed
-	case m.refuser != "":
-		f.add(groupKey{cause: BadValue, code: m.refuser}, m)
+	case m.refusal.code != "":
+		f.add(m.refusal, m)
 	case near != nil:
 		f.add(groupKey{cause: Near, code: near.Code}, m)
 		f.left = append(f.left, m)

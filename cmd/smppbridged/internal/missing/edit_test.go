@@ -8,6 +8,7 @@ import (
 
 	"smppbridge/bridge/catalog"
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/onboard/check"
 	"smppbridge/cmd/internal/onboard/infer"
 )
 
@@ -135,5 +136,29 @@ func TestStoredEditsThatDoNotFit(t *testing.T) {
 	}
 	if u.texts = slices.Delete(u.texts, 0, 1); u.report().Groups[0].IsEdited() {
 		t.Error("the edit applies to the same draft of other texts, so its key tells the wording")
+	}
+}
+
+func TestDraftsWarnOfSymbols(t *testing.T) {
+	for _, tt := range []struct{ wording, odd, edit, want string }{
+		{followUp, "", "", ""},
+		{followUp, "王①", "", "symbols such as → ① ² in ${text}"},
+		{followUp + "青禾™", "", "", `the symbols "™"`},
+		{followUp + "东门→北楼", "", "", ""}, // It has an error instead.
+		{"您的随访安排在{day}→东院区，请准时就诊。", "", "→东院区", "symbols such as → ① ² in ${text}"},
+	} {
+		u := editedUpload{t: t, texts: fill(tt.wording, 20)}
+		if tt.odd != "" {
+			u.texts = append(u.texts, fill(strings.Replace(tt.wording, "{name}", tt.odd, 1), 1)...)
+		}
+		if tt.edit != "" {
+			if err := u.edit(tt.edit); err != nil {
+				t.Fatal(err)
+			}
+		}
+		got := fmt.Sprint(check.Draft(u.report().Groups[0].Draft))
+		if !strings.Contains(got, tt.want) || strings.Contains(got, "symbols") != (tt.want != "") {
+			t.Errorf("%+v: findings = %s", tt, got)
+		}
 	}
 }

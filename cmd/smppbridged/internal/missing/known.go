@@ -213,8 +213,8 @@ func (k *known) signature(name string) Signature {
 
 // nearest returns the approved template that nearly matches a text, or nil.
 func (k *known) nearest(m *member) *Template {
-	if m.refuser != "" {
-		return k.templates[m.refuser]
+	if m.refusal.code != "" {
+		return k.templates[m.refusal.code]
 	}
 	if _, err := k.approved.match(m.text); err == nil {
 		return nil // That template is too broad; see hidesOtherClass.

@@ -6,6 +6,7 @@
 //   - verdict.go: whether a text would be sent
 //   - known.go: the templates and signatures of the policy and of Alibaba Cloud
 //   - draft.go: drafts, and the templates that were filed for them
+//   - variant.go: drafts for the values that a template refuses
 //   - edit.go: an admin's edits of drafts
 //   - offer.go: what adding an approved template would change
 //   - batch.go: the offers that one button can add
@@ -33,8 +34,8 @@ type member struct {
 	text     string
 	count    int // number of texts that it stands for
 	today    verdict
-	fallback bool   // a template for any text sends it now
-	refuser  string // the code of a template that refuses only a value
+	fallback bool     // a template for any text sends it now
+	refusal  groupKey // its group without a draft, if a template refuses only a value
 	// direct is the text's group, if the group's template was filed for a draft. The person may have
 	// reworded it, which only the draft can show.
 	direct *groupKey
@@ -51,12 +52,13 @@ type groupKey struct {
 
 type finder struct {
 	*known
-	judge   *judge
-	report  Report
-	byKey   map[groupKey]*Group
-	members []*member
-	left    []*member      // the texts for Report.Left
-	filedAs map[string]tie // the drafts whose names templates have, by code
+	judge    *judge
+	report   Report
+	byKey    map[groupKey]*Group
+	members  []*member
+	left     []*member              // the texts for Report.Left
+	filedAs  map[string]tie         // the drafts whose names templates have, by code
+	variants map[*drafts.Draft]bool // the results of draftVariants
 
 	edits    []adminapi.DraftEdit
 	editings map[*drafts.Draft]*Editing
@@ -75,7 +77,7 @@ func Find(doc *configs.Policy, account string, catalogs []catalog.Status, texts 
 	if len(catalogs) > 0 {
 		f.report.Listed = slices.MinFunc(catalogs, func(a, b catalog.Status) int { return a.Seen.Compare(b.Seen) }).Seen
 	}
-	f.edits = edits
+	f.edits, f.variants = edits, map[*drafts.Draft]bool{}
 	var unknown []*member
 	for i, text := range texts {
 		m := &member{text: text, count: 1, today: j.decide(text)}
@@ -118,12 +120,14 @@ func (f *finder) place(m *member) bool {
 	}
 	key, found := f.causeOf(m)
 	if c := f.unadopted[key.code]; found && c != nil && drafts.IsDraftName(c.Name) {
-		m.direct, m.refuser, found = &key, "", false
+		m.direct, m.refusal = &key, groupKey{}
+		return false
 	}
-	if found {
-		f.add(key, m)
+	if refuser := f.templates[m.refusal.code]; !found || refuser != nil && refuser.mayHaveVariants() {
+		return false
 	}
-	return found
+	f.add(key, m)
+	return true
 }
 
 // causeOf matches a text to all approved templates, whether the account has them or not.
@@ -133,14 +137,8 @@ func (f *finder) causeOf(m *member) (_ groupKey, found bool) {
 		match, err = f.abroad.match(m.text)
 	}
 	if miss := refusedValue(err); miss != nil {
-		m.refuser = miss.Code
-		loose, err := f.withoutRules.match(m.text)
-		anyKind := refusedValue(err)
-		if miss.Reason == template.BadCharacter || anyKind != nil && anyKind.Reason == template.BadCharacter {
-			return groupKey{cause: BadCharacter, code: miss.Code}, true
-		}
-		onlyKind := err == nil && loose.Code == miss.Code && !f.judge.refusesCode(loose)
-		return groupKey{KindRefuses, miss.Code, miss.Variable}, onlyKind
+		m.refusal = f.refusalOf(m.text, miss)
+		return m.refusal, m.refusal.cause != BadValue
 	}
 	if err != nil {
 		return groupKey{}, false
@@ -151,6 +149,18 @@ func (f *finder) causeOf(m *member) (_ groupKey, found bool) {
 	}
 	key := keyOf(t, f.signature(match.SignName))
 	return key, key.cause != Approved || !t.allowed
+}
+
+// refusalOf tells why a template refuses a value of a text.
+func (f *finder) refusalOf(text string, miss *template.NoMatch) groupKey {
+	loose, err := f.withoutRules.match(text)
+	switch anyKind := refusedValue(err); {
+	case miss.Reason == template.BadCharacter || anyKind != nil && anyKind.Reason == template.BadCharacter:
+		return groupKey{cause: BadCharacter, code: miss.Code}
+	case err == nil && loose.Code == miss.Code && !f.judge.refusesCode(loose):
+		return groupKey{KindRefuses, miss.Code, miss.Variable}
+	}
+	return groupKey{cause: BadValue, code: miss.Code}
 }
 
 // refusedValue returns a matcher's error if a template's fixed text fits, or else nil.

@@ -176,8 +176,8 @@ func TestGroups(t *testing.T) {
 			[]string{"V passed 温馨提示：${a}"},
 			"20 no_template draft 【青禾医院】温馨提示：验证码${code}，请勿告诉他人。; 2 approved V accepts 22 misfits 20 [{a [any]}] for [all];"},
 		{"a broad template hides no promotion", "his", fill("温馨提示：体检套餐{amount}元，拒收请回复R", 1), []string{"V passed 温馨提示：${a}"}, "1 rest;"},
-		{"a web address", "his", fill("www.example.com，您的检验报告已出，请到自助机打印。", 5), nil,
-			`5 bad_character SMS_REPORT (name = "a.a.a": holds a URL or an IP address, which the API rejects in variables);`},
+		{"a web address", "his", fill("www.example.com?u={code}，您的检验报告已出，请到自助机打印。", 2), nil,
+			`2 bad_character SMS_REPORT (name = "a.a.a?a=9": holds a URL or an IP address, which the API rejects in variables);`},
 
 		{"signature not allowed", "his", fill("【青禾体检】您的验证码是{code}，请勿泄露。", 5), nil, "5 signature 青禾体检 true;"},
 		{"signature comes with the template", "his", fill("【青禾药房】"+report, 5), nil, "5 approved SMS_REPORT accepts 5 with 青禾药房;"},
@@ -232,12 +232,12 @@ func TestGroupsUnderOtherPolicies(t *testing.T) {
 }
 
 func TestACorrectedTemplateIsFoundByItsName(t *testing.T) {
-	const draft, kinds = "20 no_template draft 【青禾医院】" + visit, " [{name [name any]} {time [time any]}] for [all];"
+	const draft, kinds = "20 no_template draft 【青禾医院】" + visit, " [{name [any]} {time [time any]}] for [all];"
 	for entry, want := range map[string]string{
 		"V pending 预约成功：${time}，就诊人${name}。": draft + " pending V;",
 		"V passed 预约成功：${time}，就诊人${name}。":  "20 approved V accepts 20 as " + visit + kinds,
 		"V passed 预约成功：${time}，就诊人${a}。": "20 approved V accepts 20 as ${a}您好，您已成功预约${time}心内科门诊，请提前取号。" +
-			" [{a [name any]} {time [time any]}] for [all];",
+			" [{a [any]} {time [time any]}] for [all];",
 		"V passed 预约成功：${a}，就诊人${b}。":                 draft + " passed V;",
 		"V passed 预约成功：${a}。":                         draft + " passed V;",
 		"V passed 预约成功：${name}，时间${time}，地点${place}。": draft + " passed V;",
@@ -245,7 +245,7 @@ func TestACorrectedTemplateIsFoundByItsName(t *testing.T) {
 		// These templates match the texts.
 		"V passed " + visit: "20 approved V accepts 20" + kinds,
 		"V passed ${name}您好，您已成功预约${time}门诊，请提前取号。":        "20 approved V accepts 20 or unchanged as " + visit + kinds,
-		"V passed ${name}您好，您已成功预约${what}门诊，请提前取号。":        "20 approved V accepts 20 [{name [name any]} {what [any]}] for [all];",
+		"V passed ${name}您好，您已成功预约${what}门诊，请提前取号。":        "20 approved V accepts 20 [{name [any]} {what [any]}] for [all];",
 		"V passed ${name}心内科门诊，请提前取号。":                     "20 approved V accepts 20 [{name [any]}] for [all];",
 		"V passed ${name}您好，您已${how}预约${time}心内科门诊，请提前取号。": "20 approved V accepts 20 [{name [name any]} {how [any]} {time [time any]}] for [all];",
 	} {
@@ -268,7 +268,7 @@ func TestASecondFilingShowsItsReview(t *testing.T) {
 func TestAnEmojiBesideAVariableCanBeLeftOut(t *testing.T) {
 	c := cloudAccount("first", "V passed "+visit)
 	c.Templates[0].Name = drafts.TemplateName("🎉" + visit)
-	const want = "20 approved V accepts 20 as 🎉" + visit + " [{name [name any]} {time [time any]}] for [all];"
+	const want = "20 approved V accepts 20 as 🎉" + visit + " [{name [any]} {time [time any]}] for [all];"
 	if r, err := Find(parsePolicy(t), "his", []catalog.Status{c}, fill("🎉"+visitText, 20), nil); err != nil || describe(r) != want {
 		t.Errorf("error %v, groups:\n got %s\nwant %s", err, describe(r), want)
 	}

@@ -102,7 +102,7 @@ type Group struct {
 	Offer      *Offer // for Approved and Twin
 	OtherOffer *Offer // the second choice, if the attribute of an overfilled variable decides
 
-	Draft *drafts.Draft             // for NoTemplate and Near, if there are enough similar texts
+	Draft *drafts.Draft             // if there are enough similar texts, or if a variant of Template takes them
 	Whole *drafts.Draft             // the whole text as a notice, if Draft or Offer keeps only its code
 	Filed *provider.CatalogTemplate // filed for the texts, but unapproved or with other variables
 
@@ -113,6 +113,12 @@ type Group struct {
 }
 
 func (g *Group) outcome() Outcome {
+	if g.Draft != nil && check.Unsendable(g.Draft) != nil {
+		return Impossible
+	}
+	if g.Draft != nil {
+		return Waiting
+	}
 	switch g.Cause {
 	case OddAmount, LongValue, OddSymbol:
 		return Unsure
@@ -120,11 +126,7 @@ func (g *Group) outcome() Outcome {
 		return Blocked
 	case BadValue, BadCharacter, Link:
 		return Impossible
-	}
-	switch {
-	case g.Draft != nil && check.Unsendable(g.Draft) != nil:
-		return Impossible
-	case g.Draft == nil && g.Cause == Near:
+	case Near:
 		return Rare
 	}
 	return Waiting

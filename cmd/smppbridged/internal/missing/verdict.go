@@ -195,7 +195,7 @@ func (c *cloud) obstacle(t *policy.Template, s submission) (doubt groupKey) {
 			doubt = groupKey{cause: OddSymbol, code: s.code}
 		case utf8.RuneCountInString(value) > template.DefaultRule().Max:
 			doubt = groupKey{LongValue, s.code, name}
-		case oddAmount.MatchString(value) && listed.mayBeMoney(kind) && isAmount(t.Text, name, []string{value}):
+		case oddAmount.MatchString(value) && listed.mayBeMoney(name, kind) && isAmount(t.Text, name, []string{value}):
 			doubt = groupKey{OddAmount, s.code, name}
 		}
 	}
@@ -207,8 +207,9 @@ var oddAmount = regexp.MustCompile(`^([-+][\d,]+|\d{1,3}(,\d{3})+)(\.\d+)?$`)
 
 // mayBeMoney reports whether a variable of a kind can have the attribute money. The catalog has no
 // attributes. But the policy can name one, and a draft's variable for money gets the kind decimal.
-func (l listing) mayBeMoney(kind string) bool {
-	draftedAsOthers := kind == template.Number.String() && drafts.IsDraftName(l.Name)
+func (l listing) mayBeMoney(variable, kind string) bool {
+	isWide := kind == template.Number.String() || strings.HasPrefix(variable, drafts.TextName)
+	draftedAsOthers := isWide && drafts.IsDraftName(l.Name)
 	return kind != "others" && !draftedAsOthers
 }
 

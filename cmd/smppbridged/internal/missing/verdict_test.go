@@ -136,6 +136,13 @@ func TestOutcomes(t *testing.T) {
 		{"a list", "请打扫101,102房间。", changes{adopt("notice", "请打扫${n}房间。", "any")}, "sent"},
 		{"long value", "告警：" + strings.Repeat("满", 36), changes{adopt("notice", "告警：${n}", "free")}, "unsure long_value"},
 		{"address", "告警：10.0.0.1", changes{adopt("notice", "告警：${n}", "free")}, "impossible bad_character"},
+		{"symbol", "告警：4.1→6.8", changes{adopt("notice", "告警：${n}", "any")}, "unsure odd_symbol"},
+		{"symbol before another doubt", "①号已退款-12元。", changes{adopt("notice", "${n}已退款${m}元。", "any")}, "unsure odd_symbol"},
+		{"symbol in the fallback", "{name}²", changes{withFallback}, "unsure odd_symbol"},
+		{"common symbol", "告警：≥39℃", changes{adopt("notice", "告警：${n}", "any")}, "sent"},
+		{"symbol replaced", "告警：①号机房", changes{adopt("notice", "告警：${n}", "any"), func(s *site) {
+			s.Templates[3].Vars["n"] = configs.VarRule{Kind: "any", Shorten: true}
+		}}, "sent reworded"},
 		{"renamed variable", reportText, changes{func(s *site) { s.cloud.Templates[1].Text = "${who}，报告已出。" }}, "blocked no_value"},
 		{"other wording", reportText, changes{func(s *site) { s.cloud.Templates[1].Text = "${name}，报告已出。" }}, "sent reworded"},
 
