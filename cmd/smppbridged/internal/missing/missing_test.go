@@ -177,7 +177,7 @@ func TestGroups(t *testing.T) {
 			"20 no_template draft 【青禾医院】温馨提示：验证码${code}，请勿告诉他人。; 2 approved V accepts 22 misfits 20 [{a [any]}] for [all];"},
 		{"a broad template hides no promotion", "his", fill("温馨提示：体检套餐{amount}元，拒收请回复R", 1), []string{"V passed 温馨提示：${a}"}, "1 rest;"},
 		{"a web address", "his", fill("www.example.com?u={code}，您的检验报告已出，请到自助机打印。", 2), nil,
-			`2 bad_character SMS_REPORT (name = "a.a.a?a=9": holds a URL or an IP address, which the API rejects in variables);`},
+			`2 bad_character SMS_REPORT (name = "a.a.a?a*9": holds a URL or an IP address, which the API rejects in variables);`},
 
 		{"signature not allowed", "his", fill("【青禾体检】您的验证码是{code}，请勿泄露。", 5), nil, "5 signature 青禾体检 true;"},
 		{"signature comes with the template", "his", fill("【青禾药房】"+report, 5), nil, "5 approved SMS_REPORT accepts 5 with 青禾药房;"},

@@ -54,6 +54,32 @@ func TestApplicationHasInventedValuesAndDeclaresPhones(t *testing.T) {
 	}
 }
 
+func TestPlaceholdersAreNeverFiled(t *testing.T) {
+	for flag, copyHint := range map[string]func(*rig){
+		"website": func(r *rig) { r.Website = "https://YOUR-SITE" },
+		"company": func(r *rig) { r.Company = "YOUR-COMPANY" },
+		"code":    func(r *rig) { r.OrganizationCode = "YOUR-CREDIT-CODE" },
+		"proof":   func(r *rig) { r.Proofs = []string{"consent.pdf", "YOUR-PROOF"} },
+	} {
+		t.Run(flag, func(t *testing.T) {
+			r := newRig(t, 1, aliyunsim.FilingConfig{})
+			r.edit(func(c *drafts.Content) {
+				c.Draft(1).Class = drafts.Promotion
+				c.Draft(1).Text += "电话400-123-4567，" + drafts.OptOut
+			})
+			r.Simulator, r.Company, r.OrganizationCode, r.Website = false, "青禾", "91X", "https://your-site.example"
+			copyHint(r)
+			r.wantError(r.run(), "YOUR-")
+			r.want(0, "")
+			r.Simulator = true
+			r.must(r.run())
+			if got := fmt.Sprint(r.sim.Applications()[0].Params); strings.Contains(got, "YOUR-") {
+				t.Errorf("the rehearsal has filed a placeholder: %s", got)
+			}
+		})
+	}
+}
+
 func TestInvalidDuplicateAndExistingDraftsAreNotFiled(t *testing.T) {
 	r := newRig(t, 5, aliyunsim.FilingConfig{})
 	r.edit(func(c *drafts.Content) {
