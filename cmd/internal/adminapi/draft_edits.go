@@ -13,7 +13,7 @@ type DraftPlace struct {
 	To   int `json:"to"`
 }
 
-// A DraftEdit is an edit of a draft for uploaded texts. It has no words of the draft.
+// A DraftEdit is an edit of a draft for uploaded or collected texts. It has no words of the draft.
 type DraftEdit struct {
 	Draft string `json:"draft"` // the key that the console gives the unedited draft
 	DraftPlace
@@ -24,4 +24,6 @@ type DraftChange struct {
 	Draft  string       `json:"draft"`
 	Places []DraftPlace `json:"places"`
 	Undo   bool         `json:"undo,omitempty"`
+	// Collected means that the draft is for the texts of GET /v1/unmatched, and not for the upload.
+	Collected bool `json:"collected,omitempty"`
 }

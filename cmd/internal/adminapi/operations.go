@@ -111,7 +111,7 @@ var (
 	DeleteUpload = define[Empty, Empty](Spec{Pattern: "DELETE /v1/accounts/{id}/upload", ID: "deleteUpload", Role: Admin,
 		Summary: "Delete an account's uploaded texts"})
 	EditDraft = define[DraftChange, Empty](Spec{Pattern: "POST /v1/accounts/{id}/upload/edits", ID: "editDraft", Role: Admin,
-		Required: "draft places", Summary: "Turn pieces of a draft for uploaded texts into variables or fixed text, or undo that"})
+		Required: "draft places", Summary: "Turn pieces of a draft for uploaded or collected texts into variables or fixed text, or undo that"})
 	ListOptOuts = define[Empty, OptOuts](Spec{Pattern: "GET /v1/optouts", ID: "listOptOuts", Role: View,
 		Limited: AccountInQuery, Query: "account! limit after full", Summary: "List an account's opt-outs"})
 	ChangeOptOuts = define[OptOutRequest, OptOutsChanged](Spec{Pattern: "POST /v1/optouts", ID: "changeOptOuts", Role: Operate, MaxBody: 4 << 20,

@@ -16,6 +16,7 @@ import (
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/smppbridged/internal/access"
 	"smppbridge/cmd/smppbridged/internal/policychange"
+	"smppbridge/cmd/smppbridged/internal/upload"
 	"smppbridge/store"
 )
 
@@ -94,7 +95,11 @@ func (s *Server) setCMPPSecret(r request, in adminapi.CMPPSecret) (adminapi.Acco
 func (s *Server) unmatched(r request, _ empty) (out adminapi.UnmatchedTexts, err error) {
 	r.W.Header().Set("Cache-Control", "no-store")
 	out.Texts, out.Unanswered, err = s.Unmatched.Collect(r.Context(), r.Query("account"))
-	return out, adminapi.WithStatus(http.StatusNotFound, err)
+	if err != nil {
+		return out, adminapi.WithStatus(http.StatusNotFound, err)
+	}
+	out.Edits, err = s.Uploads.Edits(upload.SampleOf(r.Query("account")))
+	return out, err
 }
 
 // A numberQuery selects one page from an account's list of phone numbers.

@@ -93,7 +93,7 @@ func (s *Server) describeUpload(r request, withTexts bool) (out adminapi.Upload,
 	for _, note := range read.Doubts(wording.FromContext(r.Context())) {
 		out.Doubts = append(out.Doubts, strings.TrimSpace(note))
 	}
-	if out.Edits, err = s.Uploads.Edits(record); err != nil {
+	if out.Edits, err = s.Uploads.Edits(record.Source()); err != nil {
 		return out, err
 	}
 	if withTexts {

@@ -4,10 +4,12 @@ import (
 	"encoding/hex"
 	"net/http"
 
+	"smppbridge/bridge"
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/smppbridged/internal/upload"
 )
 
-// maxDraftEdits limits the edits of one upload, because each node holds them in memory.
+// maxDraftEdits limits the edits of one upload or sample, because each node holds them in memory.
 const maxDraftEdits = 1000
 
 func (s *Server) editDraft(r request, change adminapi.DraftChange) (empty, error) {
@@ -15,16 +17,30 @@ func (s *Server) editDraft(r request, change adminapi.DraftChange) (empty, error
 	if err != nil || len(key) != adminapi.DraftKeyBytes || len(change.Places) == 0 {
 		return empty{}, adminapi.Refuse(http.StatusBadRequest, "the request needs the key of a draft, and at least one place")
 	}
-	record, err := s.findUpload(r)
+	source, err := s.findSource(r, change.Collected)
 	if err != nil {
 		return empty{}, err
 	}
-	made, err := s.Uploads.Edits(record)
+	made, err := s.Uploads.Edits(source)
 	if err != nil {
 		return empty{}, err
 	}
 	if !change.Undo && len(made)+len(change.Places) > maxDraftEdits {
-		return empty{}, adminapi.Refuse(http.StatusConflict, "the drafts of an upload can have at most %d edits", maxDraftEdits)
+		return empty{}, adminapi.Refuse(http.StatusConflict, "these drafts can have at most %d edits", maxDraftEdits)
 	}
-	return empty{}, s.Uploads.Edit(r.Context(), record, change)
+	return empty{}, s.Uploads.Edit(r.Context(), source, change)
+}
+
+func (s *Server) findSource(r request, collected bool) (none upload.Source, _ error) {
+	if id := r.PathValue("id"); collected {
+		if s.accountNamed(id) == nil {
+			return none, bridge.ErrNoAccount
+		}
+		return upload.SampleOf(id), nil
+	}
+	record, err := s.findUpload(r)
+	if err != nil {
+		return none, err
+	}
+	return record.Source(), nil
 }

@@ -31,7 +31,7 @@ var (
 		version base summary first for end_waiting protocol mainland step accounts all_accounts
 		account system_id any_system_id template templates keep_otp route class sign signature signatures prices state err code id ref
 		same_phone slower receipt since before phone mistyped number add remove
-		numbers now ended_by copies bad_numbers by steps limit dry_run unmasked settings draft undo`)
+		numbers now ended_by copies bad_numbers by steps limit dry_run unmasked settings draft undo collected`)
 	recordedParameters = strings.Fields(`account day file full all expect seconds limit column sheet download`)
 )
 
@@ -53,6 +53,9 @@ func readRequest(r *http.Request, op *adminapi.Spec, body any) request {
 		if value := v.FieldByIndex(f.Index); name != "" && !value.IsZero() {
 			q.body[name] = reflect.Indirect(value).Interface()
 		}
+	}
+	if q.isSet("collected") { // The key of such a draft would confirm a guess at its wording.
+		delete(q.body, "draft")
 	}
 	return q
 }

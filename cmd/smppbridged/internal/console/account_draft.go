@@ -14,20 +14,25 @@ import (
 type editorForm struct {
 	*missing.Editing
 	URL       string
+	Collected bool
 	Variables []string // those that can become fixed text
 	Skipped   string   // Editing.Fault, in words
 	Refusal   string   // why the admin's last edit was not made
 	Words     string   // what the admin had entered then
 }
 
-// addEditors gives each draft its forms. Only an upload can keep edits.
+// addEditors gives each draft its forms.
 func (v *textsView) addEditors(r *request) {
+	action := v.URL + "/draft"
+	if v.ShowsSample {
+		action += fromSample
+	}
 	for i := range v.Rows {
 		row := &v.Rows[i]
-		if row.Editing == nil || !v.Upload.Shown {
+		if row.Editing == nil {
 			continue
 		}
-		row.Editor = &editorForm{Editing: row.Editing, URL: v.URL + "/draft", Variables: row.Editing.Fixable(row.Draft)}
+		row.Editor = &editorForm{Editing: row.Editing, URL: action, Collected: v.ShowsSample, Variables: row.Editing.Fixable(row.Draft)}
 		if row.Editing.Fault != nil {
 			row.Editor.Skipped = r.words.Explain(row.Editing.Fault)
 		}
@@ -42,7 +47,7 @@ func (v *textsView) addEditors(r *request) {
 // editDraft makes or undoes an edit, and returns to the draft.
 func editDraft(r *request) error {
 	id := r.PathValue("id")
-	change := adminapi.DraftChange{Draft: r.PostFormValue("draft"), Undo: r.PostFormValue("undo") != ""}
+	change := adminapi.DraftChange{Draft: r.PostFormValue("draft"), Undo: r.PostFormValue("undo") != "", Collected: sourceQuery(r) != ""}
 	var err error
 	if change.Undo {
 		change.Places, err = placeToUndo(r)
@@ -55,7 +60,11 @@ func editDraft(r *request) error {
 	if err != nil {
 		return showTexts(r, r.faultOf(err))
 	}
-	return r.redirect(textsURL(id) + "?draft=" + change.Draft + "#draft-" + change.Draft) // The API has checked the key.
+	back := textsURL(id) + "?"
+	if change.Collected {
+		back = refusedTextsURL(id) + "&"
+	}
+	return r.redirect(back + "draft=" + change.Draft + "#draft-" + change.Draft) // The API has checked the key.
 }
 
 func placeToUndo(r *request) ([]adminapi.DraftPlace, error) {
@@ -90,7 +99,7 @@ func planEdit(r *request, key string) (places []adminapi.DraftPlace, _ error) {
 	return places, nil
 }
 
-// findEditing drafts the uploaded texts again, because no draft is stored.
+// findEditing drafts the texts again, because no draft is stored.
 func findEditing(r *request, key string) (*missing.Editing, error) {
 	v, err := readTexts(r, "")
 	if err != nil {

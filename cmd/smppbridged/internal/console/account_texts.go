@@ -109,24 +109,28 @@ func (v *textsView) judge(r *request, doc *configs.Policy, account *configs.Acco
 	case <-r.Context().Done():
 		return r.Context().Err()
 	}
-	texts := v.Upload.Texts
-	if v.ShowsSample {
-		sample, err := adminapi.ListUnmatchedTexts.Call(r.Context(), r, adminapi.Empty{}, url.Values{"account": {v.Account}, "download": {download}})
-		if err != nil {
-			return err
-		}
-		texts, v.Unanswered = sample.Texts, sample.Unanswered
-	}
-	catalogs, err := adminapi.GetCatalog.Call(r.Context(), r, adminapi.Empty{}, nil)
-	if err != nil {
-		return err
-	}
-	report, err := missing.Find(doc, v.Account, catalogs.Accounts, texts, v.Upload.Counts, v.Upload.Edits...)
+	report, err := v.find(r, doc, download)
 	if err != nil {
 		return err
 	}
 	v.answerView = newAnswerView(r, account, report)
 	return nil
+}
+
+func (v *textsView) find(r *request, doc *configs.Policy, download string) (none missing.Report, _ error) {
+	catalogs, err := adminapi.GetCatalog.Call(r.Context(), r, adminapi.Empty{}, nil)
+	if err != nil {
+		return none, err
+	}
+	if !v.ShowsSample {
+		return missing.Find(doc, v.Account, catalogs.Accounts, v.Upload.Texts, v.Upload.Counts, v.Upload.Edits...)
+	}
+	sample, err := adminapi.ListUnmatchedTexts.Call(r.Context(), r, adminapi.Empty{}, url.Values{"account": {v.Account}, "download": {download}})
+	if err != nil {
+		return none, err
+	}
+	v.Unanswered = sample.Unanswered
+	return missing.FindCollected(doc, v.Account, catalogs.Accounts, sample)
 }
 
 // collectTexts begins or ends the collecting.

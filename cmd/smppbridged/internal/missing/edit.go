@@ -3,7 +3,6 @@ package missing
 import (
 	"crypto/sha256"
 	"encoding/hex"
-	"io"
 	"slices"
 
 	"smppbridge/cmd/internal/adminapi"
@@ -11,6 +10,12 @@ import (
 	"smppbridge/cmd/internal/onboard/infer"
 	"smppbridge/configs/textfile"
 )
+
+// storedEdits are the edits of all drafts, with the salt of the drafts' keys.
+type storedEdits struct {
+	list []adminapi.DraftEdit
+	salt string
+}
 
 // An Editing has an admin's edits of a draft, and plans further ones.
 type Editing struct {
@@ -34,21 +39,16 @@ type MadeEdit struct {
 
 // edit applies the edits to the drafts, and corrects draftOf for the texts that a draft loses or gains.
 func (f *finder) edit(list []*drafts.Draft, members []*member, draftOf map[string]*drafts.Draft) {
-	// The keys enter the Raft log. With this salt, they cannot confirm a guess at a name in a draft.
-	all := sha256.New()
-	for _, m := range f.members {
-		_, _ = io.WriteString(all, m.text) // Writing to a hash cannot fail.
-	}
 	byDraft := map[*drafts.Draft][]*member{}
 	for _, m := range members {
 		byDraft[draftOf[m.text]] = append(byDraft[draftOf[m.text]], m)
 	}
 	f.editings = map[*drafts.Draft]*Editing{}
 	for _, d := range list {
-		sum := sha256.Sum256(append(all.Sum(nil), d.ForClients().Text...))
+		sum := sha256.Sum256([]byte(f.edits.salt + d.ForClients().Text))
 		e := &Editing{Key: hex.EncodeToString(sum[:adminapi.DraftKeyBytes]), known: f.known, unedited: new(*d), members: byDraft[d]}
 		f.editings[d] = e
-		for _, stored := range f.edits {
+		for _, stored := range f.edits.list {
 			if stored.Draft == e.Key {
 				e.Made = append(e.Made, MadeEdit{Edit: infer.Edit(stored.DraftPlace)})
 			}

@@ -16,7 +16,9 @@ package missing
 
 import (
 	"cmp"
+	"crypto/sha256"
 	"errors"
+	"io"
 	"slices"
 
 	"smppbridge/bridge/catalog"
@@ -60,13 +62,28 @@ type finder struct {
 	filedAs  map[string]tie         // the drafts whose names templates have, by code
 	variants map[*drafts.Draft]bool // the results of draftVariants
 
-	edits    []adminapi.DraftEdit
+	edits    storedEdits
 	editings map[*drafts.Draft]*Editing
 }
 
 // Find judges an account's texts, and sorts those that need a cure into groups, the largest first.
 // The texts must be in random order. If they are a sample, counts has the number that each stands for.
 func Find(doc *configs.Policy, account string, catalogs []catalog.Status, texts []string, counts []int, edits ...adminapi.DraftEdit) (Report, error) {
+	// The drafts' keys enter the Raft log. With this salt, they cannot confirm a guess at a name.
+	all := sha256.New()
+	for _, text := range texts {
+		_, _ = io.WriteString(all, text) // Writing to a hash cannot fail.
+	}
+	return findGroups(doc, account, catalogs, texts, counts, storedEdits{edits, string(all.Sum(nil))})
+}
+
+// FindCollected is like Find, for texts that come and go. An edit lasts while its draft has the same
+// wording, so the texts cannot be the salt of its key.
+func FindCollected(doc *configs.Policy, account string, catalogs []catalog.Status, sample adminapi.UnmatchedTexts) (Report, error) {
+	return findGroups(doc, account, catalogs, sample.Texts, nil, storedEdits{sample.Edits, account})
+}
+
+func findGroups(doc *configs.Policy, account string, catalogs []catalog.Status, texts []string, counts []int, edits storedEdits) (Report, error) {
 	j, err := newJudge(doc, account, cloudsOf(catalogs))
 	if err != nil {
 		return Report{}, err

@@ -1,9 +1,13 @@
 package nodetest
 
 import (
+	"bytes"
 	"fmt"
 	"strings"
 	"testing"
+
+	"smppbridge/cmd/smppbridged/internal/node"
+	"smppbridge/smpp"
 )
 
 const editsPath = uploadPath + "/edits"
@@ -48,6 +52,55 @@ func TestConsoleEditsADraft(t *testing.T) {
 		_, operator := s.addStaff()
 		operator.browse(403, textsPath+"/draft", "words", "医生")
 		operator.browse(200, "/audit?since=1h").shows("Edit a draft", "undo=true", "!李建国")
+	})
+}
+
+func TestConsoleEditsACollectedDraft(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		s := StartSystem(t, func(o *node.Options) {
+			o.Policy = bytes.Replace(o.Policy, []byte("system_id: otp,"), []byte("system_id: otp, learn: 24h,"), 1)
+		})
+		const rest = "抢修已完成，现已恢复供气，请先确认阀门关闭再点火。"
+		const plain, freed, samplePath = "锦绣家园" + rest + "</dd>", "${text}" + rest + "</dd>", textsPath + "?from=sample"
+		c, client := userAt(t, s.HTTPAddr.String()), s.Bind("otp", smpp.Transmitter)
+		for range 5 {
+			client.submit(Phone, "锦绣家园"+rest)
+		}
+		c.browse(200, textsPath).submit(303, "Make variable", "words", "锦绣家园")
+
+		client.submit(Phone, "another text")
+		c.upload(303, strings.Repeat("锦绣家园"+rest+"\n", 5))
+		s.restart()
+		c = userAt(t, s.HTTPAddr.String())
+		c.browse(200, textsPath).shows(plain, "!Undo")
+		edited := c.browse(200, samplePath)
+		edited.shows(freed, "The sample has 6 texts")
+		edited.submit(303, "Undo")
+		c.browse(200, samplePath).shows(plain)
+		c.browse(200, "/audit?since=1h").shows("collected=true", "!draft=")
+		rootOf(s).expect(404, `POST /v1/accounts/nobody/upload/edits {"draft":"0123456789abcdef","places":[{}],"collected":true}`)
+	})
+}
+
+func TestPageAndCommandDeclareTheSameNumbers(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		s := StartSystem(t)
+		c := userAt(t, s.HTTPAddr.String())
+		upload := func(format string) browsedPage {
+			var file strings.Builder
+			for i := range 12 {
+				fmt.Fprintf(&file, format+"\n", 1001+i, i%2)
+			}
+			c.upload(303, file.String())
+			return c.browse(200, textsPath)
+		}
+		upload("单号%d的体检安排在%d楼，请空腹前来。").shows("!引流信息", "!--company", "!--proof")
+		upload("体检套餐%d元，本周再送%d项检查，拒收请回复R").shows("!--company", "--proof")
+		upload("单号%d的体检安排在%d楼，咨询电话0571-87650000。").shows("引流信息", ">0571-87650000<", "--organization-code")
+		upload("您的体检已经安排，咨询电话0571-876%d%d。").shows("If ${phone} holds numbers", "!--company")
+		upload("单号%d的体检已经安排，咨询电话0571-8765000%d。").shows("引流信息) ${phone}", ">0571-87650001<", "--company")
+		_, file := Request(t, "GET", "http://"+s.HTTPAddr.String()+textsPath+"/drafts.yaml", "")
+		Want(t, "the download has the number", strings.Contains(file, "0571-87650001"), true)
 	})
 }
 

@@ -12,15 +12,32 @@ import (
 	"smppbridge/store"
 )
 
-// editSpace has one record for each edit of a draft, so two admins never overwrite each other. A key
-// begins with the id of the upload. A record has positions, and no words.
-const editSpace = "upload-edits"
+// These spaces have one record for each edit of a draft, so two admins never overwrite each other. A
+// record has positions, and no words. Older members delete each edit in editSpace that has no upload.
+const (
+	editSpace       = "upload-edits"
+	sampleEditSpace = "sample-edits"
+)
+
+// A Source names the texts whose drafts are edited.
+type Source struct {
+	space  string
+	prefix string // of the keys
+}
+
+// Source returns the source for the uploaded texts.
+func (r Record) Source() Source { return Source{editSpace, r.id + "/"} }
+
+// SampleOf returns the source for an account's collected texts.
+func SampleOf(account string) Source { return Source{sampleEditSpace, fmt.Sprintf("%x/", account)} }
+
+func (from Source) hasEdit(key string) bool { return strings.HasPrefix(key, from.prefix) }
 
 // Edit stores or removes edits of a draft. Repeating it changes nothing.
-func (s *Service) Edit(ctx context.Context, r *Record, change adminapi.DraftChange) error {
+func (s *Service) Edit(ctx context.Context, from Source, change adminapi.DraftChange) error {
 	items := make([]store.PutItem, len(change.Places))
 	for i, p := range change.Places {
-		items[i] = store.PutItem{Space: editSpace, Key: fmt.Sprintf("%s/%s/%03d/%04d-%04d", r.id, change.Draft, p.Part, p.From, p.To)}
+		items[i] = store.PutItem{Space: from.space, Key: fmt.Sprintf("%s%s/%03d/%04d-%04d", from.prefix, change.Draft, p.Part, p.From, p.To)}
 		if !change.Undo {
 			items[i].Value, _ = json.Marshal(adminapi.DraftEdit{Draft: change.Draft, DraftPlace: p}) // This type always encodes.
 		}
@@ -28,11 +45,11 @@ func (s *Service) Edit(ctx context.Context, r *Record, change adminapi.DraftChan
 	return s.commit(ctx, nil, items...)
 }
 
-// Edits returns the edits of an upload's drafts, in the order of their places.
-func (s *Service) Edits(r *Record) (edits []adminapi.DraftEdit, _ error) {
-	records, err := s.Store.Records(editSpace, "", math.MaxInt)
+// Edits returns the edits of a source's drafts, in the order of their places.
+func (s *Service) Edits(from Source) (edits []adminapi.DraftEdit, _ error) {
+	records, err := s.Store.Records(from.space, "", math.MaxInt)
 	for _, stored := range records {
-		if !r.hasEdit(stored.Key) {
+		if !from.hasEdit(stored.Key) {
 			continue
 		}
 		var edit adminapi.DraftEdit
@@ -44,7 +61,21 @@ func (s *Service) Edits(r *Record) (edits []adminapi.DraftEdit, _ error) {
 	return edits, err
 }
 
-func (r Record) hasEdit(key string) bool { return strings.HasPrefix(key, r.id+"/") }
+// expireSampleEdits removes the edits of collected drafts that are older than an upload can be.
+func (s *Service) expireSampleEdits(ctx context.Context) error {
+	edits, err := s.Store.Records(sampleEditSpace, "", math.MaxInt)
+	cutoff := s.Cluster.Now().AddDate(0, 0, -adminapi.UploadDays)
+	var items []store.PutItem
+	for _, edit := range edits {
+		if store.FromMillis(edit.At).Before(cutoff) {
+			items = append(items, store.PutItem{Space: sampleEditSpace, Key: edit.Key})
+		}
+	}
+	if items == nil {
+		return err
+	}
+	return s.commit(ctx, nil, items...)
+}
 
 // deleteEdits removes the edits whose upload has no record.
 func (s *Service) deleteEdits(ctx context.Context) error {
@@ -58,7 +89,7 @@ func (s *Service) deleteEdits(ctx context.Context) error {
 	}
 	var items []store.PutItem
 	for _, edit := range edits {
-		if !slices.ContainsFunc(uploads, func(r Record) bool { return r.hasEdit(edit.Key) }) {
+		if !slices.ContainsFunc(uploads, func(r Record) bool { return r.Source().hasEdit(edit.Key) }) {
 			items = append(items, store.PutItem{Space: editSpace, Key: edit.Key})
 		}
 	}

@@ -8,7 +8,7 @@
 //	read.go    draws the texts from an export
 //	upload.go  the records
 //	files.go   the files, and their copies
-//	edits.go   an admin's edits of the drafts
+//	edits.go   an admin's edits of the drafts, also of those for collected texts
 package upload
 
 import (
@@ -208,7 +208,7 @@ func (s *Service) tidy(ctx context.Context) error {
 	if len(ended) > 0 {
 		err = errors.Join(err, s.commit(ctx, ended))
 	}
-	err = errors.Join(err, s.deleteEdits(ctx))
+	err = errors.Join(err, s.deleteEdits(ctx), s.expireSampleEdits(ctx))
 	for _, r := range valid {
 		err = errors.Join(err, s.copyFile(ctx, r.id))
 	}
