@@ -31,6 +31,7 @@ type Template struct {
 	listedAs    string // its type at Alibaba Cloud, or ""
 	allowed     bool   // the account may use it
 	withdrawn   bool   // no cloud account of the account's routes sends it
+	shortens    bool   // a variable has the key "shorten"
 }
 
 // A Signature is a sender name, as the account and Alibaba Cloud know it.
@@ -132,6 +133,11 @@ func (k *known) addPolicy(catalogs []catalog.Status) {
 			Differs:   slices.ContainsFunc(catalogs, func(c catalog.Status) bool { return slices.Contains(c.Differs, t.Code) }),
 			allowed:   k.account.MayUseTemplate(t.Code),
 			withdrawn: len(catalogs) > 0 && !slices.ContainsFunc(catalogs, sends)}
+		for _, rule := range t.Vars {
+			if rule.Shorten {
+				k.templates[t.Code].shortens = true
+			}
+		}
 	}
 }
 

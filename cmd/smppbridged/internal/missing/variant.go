@@ -38,7 +38,9 @@ func (f *finder) draftVariants(members []*member, draftOf map[string]*drafts.Dra
 		if isUseless {
 			delete(draftOf, m.text)
 		}
-		if t.mayHaveVariants() && (isUseless || faulty[d]) {
+		// With more fixed text, a variant would claim the texts that t shortens today, and refuse them.
+		mayDisplace := t.shortens && m.refusal.cause != KindRefuses
+		if t.mayHaveVariants() && !mayDisplace && (isUseless || faulty[d]) {
 			refused[t.Code] = append(refused[t.Code], m)
 		}
 	}

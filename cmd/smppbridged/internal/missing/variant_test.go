@@ -126,3 +126,13 @@ func TestAVariantNarrowsNoOtherVariable(t *testing.T) {
 		t.Errorf("attributes = %s, want %s", got, want)
 	}
 }
+
+func TestNoVariantDisplacesATemplateThatShortens(t *testing.T) {
+	s := newSite(t, adopt("notice", meter, "digits"))
+	s.Templates[len(s.Templates)-1].Vars["id"] = configs.VarRule{Kind: "any", Shorten: true}
+	for value, wantDraft := range map[string]bool{"-1": true, "【紧急】": false} {
+		if r := s.find(t, fill(meterText(value), 1)); (r.Groups[0].Draft != nil) != wantDraft {
+			t.Errorf("%s: got %s, want a draft = %v", value, describe(r), wantDraft)
+		}
+	}
+}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/smpp"
@@ -79,6 +80,12 @@ func TestConsoleEditsACollectedDraft(t *testing.T) {
 		c.browse(200, samplePath).shows(plain)
 		c.browse(200, "/audit?since=1h").shows("collected=true", "!draft=")
 		rootOf(s).expect(404, `POST /v1/accounts/nobody/upload/edits {"draft":"0123456789abcdef","places":[{}],"collected":true}`)
+
+		c.browse(200, samplePath).submit(303, "Make variable", "words", "锦绣家园")
+		s.Stop()
+		time.Sleep(36 * 24 * time.Hour)
+		s.Start()
+		s.Eventually("the edit has expired", func() bool { return s.Store.RecordCount("sample-edits") == 0 })
 	})
 }
 
