@@ -62,9 +62,9 @@ func TestShortenWritesWhatSymbolsMean(t *testing.T) {
 		max         int
 		value, want string
 	}{
-		{35, "■阳性□阴性", "[√]阳性[ ]阴性"},
-		{6, "■阳性□阴性", "√阳性＿阴性"},
-		{5, "□阳性■阴性", "＿阳性…"}, // The tick would seem to belong to the first word.
+		{35, "■阳性□阴性", "(√)阳性( )阴性"},
+		{6, "■阳性□阴性", "√阳性×阴性"},
+		{5, "□阳性■阴性", "×阳性…"}, // The tick would seem to belong to the first word.
 		{35, "4.1→6.8", "4.1->6.8"},
 		{7, "4.1→6.8", "4.1》6.8"},
 		{35, "6.8←4.1", "6.8<- 4.1"},
@@ -73,7 +73,7 @@ func TestShortenWritesWhatSymbolsMean(t *testing.T) {
 		{35, "■断电 ●漏水", "…断电…漏水"},
 		{35, "♀45岁", "(女)45岁"},
 		{35, "未知🤷‍♂️", "未知…"},
-		{35, "找li□□@example.com", "找li[ ]…@example.com"},
+		{35, "找li□□@example.com", "找li( )…@example.com"},
 		{35, "切换http://a.cn/x→10.0.0.2失败", "切换…->…失败"},
 		{5, "切换10.0.0.1→备库", "切换…备库"},
 		{3, "状态✅→❌", "状态…"},

@@ -34,12 +34,12 @@ var meanings = func() map[rune]meaning {
 		"⬆⏫➚➶➹🔺🔼📈":      {spelled: "↑", terse: '↑'},
 		"⬇⏬➘➴➷🔻🔽📉":      {spelled: "↓", terse: '↓'},
 
-		"■▣▪▬▮▰█◼◾⬛": {spelled: "[√]", terse: '√', filled: true},
+		"■▣▪▬▮▰█◼◾⬛": {spelled: "(√)", terse: '√', filled: true},
 		"●◉⚫◆◈★⭐":    {spelled: "(*)", terse: '＊', filled: true},
-		emptyBoxes:   {spelled: "[ ]", terse: '＿'},
-		emptyShapes:  {spelled: "( )", terse: '＿'},
-		"☑":          {spelled: "[√]", terse: '√'},
-		"☒":          {spelled: "[×]", terse: '×'},
+		emptyBoxes:   {spelled: "( )", terse: '×'},
+		emptyShapes:  {spelled: "( )", terse: '×'},
+		"☑":          {spelled: "(√)", terse: '√'},
+		"☒":          {spelled: "(×)", terse: '＊'},
 		"✓✔✅":        {spelled: "√", terse: '√'},
 		"╳☓✕✖✗✘❌❎":   {spelled: "×", terse: '×'},
 
