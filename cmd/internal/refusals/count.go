@@ -45,6 +45,16 @@ type Counts struct {
 	Unanswered []gather.Unanswered `json:"unanswered"`
 }
 
+// SumOf returns the refusals of an account, or of all accounts for "".
+func (c *Counts) SumOf(account string) (sum Sum) {
+	for _, g := range c.Groups {
+		if account == "" || g.Account == account {
+			sum.Add(g.Class, g.Count)
+		}
+	}
+	return sum
+}
+
 // A Group counts the refusals of one account for one reason.
 type Group struct {
 	Account string    `json:"account"`
@@ -103,7 +113,25 @@ func (t *Tally) Count(ctx context.Context, q Query, scope []string) (Counts, err
 	if err != nil {
 		return Counts{}, err
 	}
-	counts := Counts{Groups: []Group{}, Bars: []Bar{}, KeptFrom: keptFrom, Dropped: []Drop{}}
+	counts := t.collect(ctx, s)
+	counts.KeptFrom = keptFrom
+	return counts, nil
+}
+
+// Between counts the sums of all accounts whose first refusal lies in a period of the last seven days.
+// A bound is exact if it is a whole hour, or the time of PolicySince.
+func (t *Tally) Between(ctx context.Context, since, before time.Time) Counts {
+	s := search{Resolution: hours, Since: since.UnixMilli(), Before: before.UnixMilli()}
+	s.FirstBar, s.BarLength = s.Since, retention.Milliseconds()
+	// A member of release 0.9.0 begins no sum at PolicySince. It then omits a minute at most.
+	if t.now().Sub(since) < minutes.kept() {
+		s.Resolution = minutes
+	}
+	return t.collect(ctx, s)
+}
+
+func (t *Tally) collect(ctx context.Context, s search) Counts {
+	counts := Counts{Groups: []Group{}, Bars: []Bar{}, Dropped: []Drop{}}
 	var items []item
 	items, counts.Unanswered = t.nodes.Collect(ctx, s)
 	for _, it := range items {
@@ -112,7 +140,7 @@ func (t *Tally) Count(ctx context.Context, q Query, scope []string) (Counts, err
 	slices.SortFunc(counts.Groups, func(a, b Group) int {
 		return cmp.Or(cmp.Compare(b.Count, a.Count), strings.Compare(a.Account, b.Account), strings.Compare(a.Reason, b.Reason))
 	})
-	return counts, nil
+	return counts
 }
 
 // A pageTransport gives up early on the requests for a page.

@@ -215,3 +215,35 @@ func TestMemoryDoesNotGrowWithTime(t *testing.T) {
 		t.Errorf("cells = %d minutes and %d hours, want 121 and 169", len(cells[minutes]), len(cells[hours]))
 	}
 }
+
+func TestCountIsExactAtAChangeOfThePolicy(t *testing.T) {
+	for _, age := range []time.Duration{10 * time.Second, 71 * time.Hour} {
+		running, restarted, _ := twoNodes(t)
+		changed := now.Add(-age)
+		refuse := func(add func(string, string, time.Time)) error {
+			for _, ms := range []time.Duration{1, -1, 0} {
+				add("shop", "bad_number", changed.Add(ms*time.Millisecond))
+			}
+			return nil
+		}
+		running.PolicySince, restarted.PolicySince, restarted.loaded = changed.UnixMilli, changed.UnixMilli, false
+		if refuse(running.Add) != nil || restarted.Load(refuse) != nil {
+			t.Fatal("cannot add the refusals")
+		}
+		before, after := running.Between(t.Context(), changed.Add(-24*time.Hour), changed), running.Between(t.Context(), changed, now)
+		if before.SumOf("shop").Lost != 2 || after.SumOf("shop").Lost != 4 {
+			t.Errorf("change %v ago: %v before and %v after it, want 2 and 4", age, before.Groups, after.Groups)
+		}
+	}
+}
+
+func TestOlderMemberOmitsOnlyThePolicysFirstMinute(t *testing.T) {
+	a, older, _ := twoNodes(t)
+	changed := now.Add(-5 * time.Minute)
+	for _, after := range []time.Duration{-time.Second, time.Second, time.Minute} {
+		older.Add("shop", "bad_number", changed.Add(after))
+	}
+	if got := a.Between(t.Context(), changed, now); got.SumOf("shop").Lost != 1 {
+		t.Errorf("groups = %v, want 1 refusal", got.Groups)
+	}
+}

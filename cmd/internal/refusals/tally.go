@@ -25,6 +25,10 @@ func (r resolution) kept() time.Duration { return [...]time.Duration{2 * time.Ho
 
 // A Tally holds the sums of one node's refusals. It is a refused.Counter.
 type Tally struct {
+	// PolicySince returns when the policy in force was stored, in Unix ms. New sums begin then, so
+	// that a count can tell its refusals from those of the policy before. Set it before the first use.
+	PolicySince func() int64
+
 	silent func(node string) bool
 	now    func() time.Time
 	nodes  *gather.List[search, item]
@@ -59,6 +63,7 @@ func (c cell) plus(other cell) cell {
 // does not ask a node that is silent.
 func New(nodes gather.Nodes, silent func(node string) bool, now func() time.Time) *Tally {
 	t := &Tally{silent: silent, now: now, byKind: map[kind]*history{}, dropped: map[string]time.Time{}}
+	t.PolicySince = func() int64 { return 0 }
 	nodes.Transport = pageTransport{nodes.Transport, t}
 	t.nodes = gather.NewList(nodes, "refusal-sums", t.countLocal)
 	return t
@@ -67,11 +72,12 @@ func New(nodes gather.Nodes, silent func(node string) bool, now func() time.Time
 // Add counts a refusal.
 func (t *Tally) Add(account, reason string, at time.Time) {
 	now, one := t.now(), cell{1, at.UnixMilli(), at.UnixMilli()}
+	split := t.PolicySince()
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	h := t.history(kind{account, reason})
-	h.add(minutes, one, now)
-	h.add(hours, one, now)
+	h.add(minutes, one, now, split)
+	h.add(hours, one, now, split)
 }
 
 func (t *Tally) history(k kind) *history {
@@ -83,8 +89,9 @@ func (t *Tally) history(k kind) *history {
 	return h
 }
 
-// add merges c into the cell of its time. It forgets the cells that have expired.
-func (h *history) add(r resolution, c cell, now time.Time) {
+// add merges c into the cell of its time, on the same side of split. It forgets the cells that have
+// expired.
+func (h *history) add(r resolution, c cell, now time.Time, split int64) {
 	oldest := now.Add(-r.kept()).UnixMilli()
 	if c.last < oldest {
 		return
@@ -93,7 +100,14 @@ func (h *history) add(r resolution, c cell, now time.Time) {
 	for len(cells) > 0 && cells[0].last < oldest {
 		cells = cells[1:]
 	}
-	i, found := slices.BinarySearchFunc(cells, c.first/step, func(c cell, n int64) int { return cmp.Compare(c.first/step, n) })
+	start := func(c cell) int64 {
+		at := c.first - c.first%step
+		if c.first >= split {
+			return max(at, split)
+		}
+		return at
+	}
+	i, found := slices.BinarySearchFunc(cells, c, func(a, b cell) int { return cmp.Compare(start(a), start(b)) })
 	if !found {
 		cells = slices.Insert(cells, i, cell{})
 	}
@@ -117,8 +131,9 @@ func (t *Tally) Load(read func(add func(account, reason string, at time.Time)) e
 	if t.isLoaded() {
 		return nil
 	}
-	now := t.now()
+	now, split := t.now(), t.PolicySince()
 	stored := &Tally{now: func() time.Time { return now }, byKind: map[kind]*history{}}
+	stored.PolicySince = func() int64 { return split }
 	if err := read(stored.Add); err != nil {
 		return err
 	}
@@ -127,7 +142,7 @@ func (t *Tally) Load(read func(add func(account, reason string, at time.Time)) e
 		h := t.history(from.kind)
 		for r, cells := range from.cells {
 			for _, c := range cells {
-				h.add(resolution(r), c, now)
+				h.add(resolution(r), c, now, split)
 			}
 		}
 		t.mu.Unlock()

@@ -183,7 +183,9 @@ func (n *Node) newTally() *refusals.Tally {
 			return m.ID == node && (m.Heard > twoPolls || m.Heard < 0 && time.Since(started) > twoPolls)
 		})
 	}
-	return refusals.New(n.allNodes(), silent, n.Cluster.Now)
+	tally := refusals.New(n.allNodes(), silent, n.Cluster.Now)
+	tally.PolicySince = func() int64 { return n.Store.Policy().At }
+	return tally
 }
 
 // noteReply records an incoming message for the console's page of its phone.

@@ -14,7 +14,7 @@ import (
 // change before the other accounts get it. Set n.Policies before running the monitor.
 func NewTrialMonitor(n *Node) *trial.Monitor {
 	return &trial.Monitor{
-		Store: n.Store, Journal: n.Journal, Refused: n.Refused, Now: n.Cluster.Now, Log: n.log, Every: n.opts.TrialEvery,
+		Store: n.Store, Journal: n.Journal, Refused: n.tally, Now: n.Cluster.Now, Log: n.log, Every: n.opts.TrialEvery,
 		Commit: func(ctx context.Context, c *store.ChangePolicy) error {
 			c.Author = policychange.OperatorPrefix + trial.Name
 			entry := adminapi.AuditEntry{By: trial.Name, Action: "POST policy", Target: fmt.Sprint("base=", c.Base), Reason: policychange.JoinedReason(c)}

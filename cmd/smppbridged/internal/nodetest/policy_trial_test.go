@@ -170,3 +170,23 @@ func TestTrialRequests(t *testing.T) {
 		postPolicy(s, adminapi.PolicyRequest{Version: 1, First: "test"}, http.StatusConflict)
 	})
 }
+
+func TestTrialCountsOnlyItsOwnLostSubmits(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		s := StartSystem(t)
+		refuse := func() {
+			for _, reason := range []string{"rate", "opted_out", "bad_number"} {
+				s.Refused.Add(refusal.Submit{Account: "test", Reason: reason, At: s.Cluster.Now()})
+			}
+			time.Sleep(time.Second)
+		}
+		refuse()
+		postPolicy(s, trialRequest(s), http.StatusOK)
+		refuse()
+		refuse()
+		awaitTrialResults(s, 2, 2)
+		s.restart()
+		awaitTrialResults(s, 2, 2)
+		Want(t, "results before the trial", runningTrial(s).Usual, adminapi.TrialResults{Results: 1, Failures: 1})
+	})
+}

@@ -12,10 +12,10 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/refusals"
 	"smppbridge/cmd/internal/wording"
 	"smppbridge/store"
 	"smppbridge/store/journal"
-	"smppbridge/store/journal/refused"
 )
 
 const (
@@ -34,7 +34,7 @@ const (
 type Monitor struct {
 	Store   *store.Store
 	Journal *journal.Journal
-	Refused *refused.Log
+	Refused *refusals.Tally
 	// Commit stores a new policy version and an audit entry. It fails if the command's Base
 	// field is not the current policy version.
 	Commit func(context.Context, *store.ChangePolicy) error

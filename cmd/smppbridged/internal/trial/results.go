@@ -49,10 +49,10 @@ func (m *Monitor) count(ctx context.Context, t *adminapi.Trial) error {
 	if !complete {
 		t.Incomplete = wording.FromContext(ctx).Text("policy.trial_gap")
 	}
-	refusedBefore, _ := m.Refused.Count(ctx, t.Account, dayBefore, t.Since)
-	refused, unanswered := m.Refused.Count(ctx, t.Account, t.Since, t.Until)
-	t.Usual, t.Current = withRefused(usual.results, refusedBefore), withRefused(current, refused)
-	for _, u := range unanswered {
+	before, during := m.Refused.Between(ctx, dayBefore, t.Since), m.Refused.Between(ctx, t.Since, t.Until)
+	t.Usual = withRefused(usual.results, before.SumOf(t.Account).Lost)
+	t.Current = withRefused(current, during.SumOf(t.Account).Lost)
+	for _, u := range during.Unanswered {
 		t.Unanswered = append(t.Unanswered, u.Node)
 	}
 	return nil
