@@ -19,7 +19,7 @@ func newNotifier(n *Node) *notify.Notifier {
 // NewDailyPost returns the task that posts yesterday's figures to the chat group.
 func NewDailyPost(n *Node) *notify.Daily {
 	return &notify.Daily{
-		Notifier: n.notifier, Refused: n.Refused, Ready: n.up.Load, LeaderID: n.Cluster.LeaderID, Now: n.Cluster.Now,
+		Notifier: n.notifier, Refused: n.tally, Ready: n.up.Load, LeaderID: n.Cluster.LeaderID, Now: n.Cluster.Now,
 		Messages: lookup.Messages{Bridge: n.Bridge, Store: n.Store, Journal: n.Journal, Sync: n.Cluster.Sync},
 		Policy:   func() *configs.Policy { return n.admin.api.Policy() },
 	}

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"smppbridge/bridge/aliyun/aliyunsim"
+	"smppbridge/bridge/refusal"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/cmd/smppbridged/internal/service"
@@ -119,6 +120,9 @@ func TestDailyPostCountsYesterday(t *testing.T) {
 			c.Receipt(c.MustSubmit(Phone, text))
 		}
 		s.Bind("otp", smpp.Transmitter).submit(Phone, "no template")
+		for _, reason := range []string{"rate", "window", "opted_out"} {
+			s.Refused.Add(refusal.Submit{Account: "test", Reason: reason, At: s.Cluster.Now()})
+		}
 		rootOf(s).expect(200, `POST /v1/brakes {"kind":"account","name":"otp"}`)
 		awaitProblem(s, "Braked", "otp")
 		s.importAll()
@@ -128,6 +132,7 @@ func TestDailyPostCountsYesterday(t *testing.T) {
 		defer service.Background(tomorrow.Run).Wait()
 		s.Eventually("the next post", func() bool { return len(group.reports(today)) > 0 })
 		wantTexts(t, group.reports(today)[0], "受理 3 条：送达 2，失败 1，其他 0", "拒绝 1 条", "费用 0.00", "没有单价", "【警告】账号 otp 已暂停", "!偏低")
+		wantTexts(t, group.reports(today)[0], "2 次需由客户端重试，1 次按规则拦截")
 		Want(t, "posts across the restart", len(group.reports(today-1)), 1)
 	})
 }
@@ -180,5 +185,19 @@ func TestDailyPostNamesSilentAccounts(t *testing.T) {
 		if len(post) > 2048 || named < 50 {
 			t.Errorf("a post of %d bytes names %d accounts; want it to use the room, up to 2048 bytes", len(post), named)
 		}
+	})
+}
+
+func TestDailyPostTellsOfAStoppedNode(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		today := journal.DayOf(time.Now())
+		var group chatGroup
+		s := StartSystem(t, group.connect(t), func(o *node.Options) { o.Notify.DailyAt = "00:00" })
+		s.Eventually("the uptime is stored", func() bool { return s.Store.RecordCount("uptime") > 0 })
+		s.Stop()
+		time.Sleep(24 * time.Hour)
+		s.Start()
+		s.Eventually("the next post", func() bool { return len(group.reports(today)) > 0 })
+		wantTexts(t, group.reports(today)[0], "网关约有 24 小时未运行")
 	})
 }

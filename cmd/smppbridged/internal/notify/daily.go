@@ -10,11 +10,11 @@ import (
 	"time"
 
 	"smppbridge/bridge/state"
+	"smppbridge/cmd/internal/refusals"
 	"smppbridge/cmd/smppbridged/internal/lookup"
 	"smppbridge/configs"
 	"smppbridge/store"
 	"smppbridge/store/journal"
-	"smppbridge/store/journal/refused"
 )
 
 const (
@@ -35,7 +35,7 @@ const (
 type Daily struct {
 	*Notifier
 	Messages lookup.Messages
-	Refused  *refused.Log
+	Refused  *refusals.Tally
 	Policy   func() *configs.Policy
 	Ready    func() bool // whether the node has started
 	LeaderID func() string
@@ -139,6 +139,9 @@ func (d *Daily) attempt(ctx context.Context, key, text string) error {
 	// A lost answer is only logged: no attempt follows that could end the problem before tomorrow.
 	if err == nil || errors.As(err, new(uncertainError)) {
 		d.failing.Set(0)
+		if d.failureIsStored() {
+			err = errors.Join(err, d.record(ctx, failureItem(false)))
+		}
 		return err
 	}
 	d.lastFailed, d.unrecorded = key, key
@@ -151,7 +154,7 @@ func (d *Daily) recordFailure(ctx context.Context) error {
 	if d.unrecorded == "" {
 		return nil
 	}
-	err := d.record(ctx, store.PutItem{Space: dailySpace, Key: d.unrecorded, Value: []byte(notPosted)})
+	err := d.record(ctx, store.PutItem{Space: dailySpace, Key: d.unrecorded, Value: []byte(notPosted)}, failureItem(true))
 	if err == nil {
 		d.unrecorded = ""
 	}

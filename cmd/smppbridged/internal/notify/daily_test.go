@@ -2,6 +2,7 @@ package notify
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http"
@@ -14,6 +15,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus/testutil"
 
+	"smppbridge/bridge/state"
 	"smppbridge/bridge/statetest"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/alerts"
@@ -94,6 +96,9 @@ func TestDailyPostIsRepeatedOnlyIfItHasFailed(t *testing.T) {
 		t.Helper()
 		if got := testutil.ToFloat64(d.failing); got != want {
 			t.Errorf("metric = %v, want %v", got, want)
+		}
+		if got := s.member(true).newTerm().failed; got != (want == 1) {
+			t.Errorf("a new leader warns = %t, with the metric %v", got, want)
 		}
 	}
 	s.answer = errors.New("refused")
@@ -188,6 +193,36 @@ func TestPostKnowsWhetherItMayHaveArrived(t *testing.T) {
 		}
 		if err := post(t.Context(), configs.Notify{URLFile: file}, nil, "text"); err == nil || errors.As(err, new(uncertainError)) != want {
 			t.Errorf("status %d: error = %#v, want uncertain = %t", status, err, want)
+		}
+	}
+}
+
+func TestDailyPostTellsTheDowntime(t *testing.T) {
+	day := journal.DayOf(time.Date(2026, 1, 5, 0, 0, 0, 0, configs.ChinaTime))
+	at := func(hour float64) int64 { return day.Start().UnixMilli() + int64(hour*3600_000) }
+	d := newSite(t).member(true)
+	d.Now = func() time.Time { return time.UnixMilli(at(33)) }
+	for _, tc := range []struct {
+		installed, until float64
+		outages          [][2]float64
+		want             string
+	}{
+		{12, 33, nil, ""},
+		{-99, 32.98, [][2]float64{{-5, 0}, {1, 1.03}}, ""},
+		{-99, 33, [][2]float64{{-30, 32}}, "62 hours, between 01-03 18:00 and 01-06 08:00."},
+		{-99, 20, nil, "13 hours, between 01-05 20:00 and 01-06 09:00."},
+		{-99, 33, [][2]float64{{1, 1.5}, {3, 4}, {24, 27}},
+			"90 minutes, between 01-05 01:00 and 01-05 04:00. 3 hours, between 01-06 00:00 and 01-06 03:00."},
+	} {
+		uptime := state.Uptime{Until: at(tc.until), Outages: []state.Outage{{To: at(tc.installed)}}}
+		for _, o := range tc.outages {
+			uptime.Outages = append(uptime.Outages, state.Outage{From: at(o[0]), To: at(o[1])})
+		}
+		value, _ := json.Marshal(uptime)
+		err := d.record(t.Context(), store.PutItem{Space: "uptime", Key: "cluster", Value: value})
+		got := strings.ReplaceAll(strings.Join(d.downtime(day), " "), "The gateway did not run for about ", "")
+		if got != tc.want || err != nil {
+			t.Errorf("downtime = %q, error = %v; want %+v", got, err, tc)
 		}
 	}
 }

@@ -8,21 +8,26 @@ import (
 	"time"
 
 	"smppbridge/bridge/provider"
+	"smppbridge/bridge/state"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/alerts"
 	"smppbridge/cmd/internal/wording"
 	"smppbridge/cmd/smppbridged/internal/lookup"
+	"smppbridge/configs"
 	"smppbridge/store/journal"
-	"smppbridge/store/journal/refused"
 )
 
-const countWithin = time.Minute
+const (
+	countWithin = time.Minute
+	// The leader stores the uptime once a minute, so a shorter outage may be a mere change of the leader.
+	minDowntime = 2 * time.Minute
+)
 
 // report returns the daily post about a day. A source that fails gets a sentence, because a missing
 // post would mean a dead node.
 func (d *Daily) report(ctx context.Context, day journal.Day) string {
 	text := heading(d.words, d.opts.Node) + "\n\n" + d.words.Text("notify.daily", day) + "\n"
-	text += strings.Join(d.figures(ctx, day), "\n")
+	text += strings.Join(slices.Concat(d.figures(ctx, day), d.downtime(day)), "\n")
 	silent, err := d.silentAccounts(ctx, day)
 	if err != nil && !errors.Is(err, lookup.ErrNoJournal) {
 		text += "\n" + d.words.Text("notify.daily.silent.unknown")
@@ -41,39 +46,60 @@ func (d *Daily) figures(ctx context.Context, day journal.Day) (lines []string) {
 	if err != nil {
 		return []string{d.words.Text("notify.daily.no_figures")}
 	}
-	refusals, allRefusals := d.countRefusals(ctx, period)
-	sum := counts.Total
+	refusals := d.Refused.Between(ctx, period.Since, period.Before)
+	sum, refused := counts.Total, refusals.SumOf("")
 	lines = []string{
 		d.words.Text("notify.daily.messages", sum.Accepted, sum.Delivered, sum.Failed, sum.Accepted-sum.Delivered-sum.Failed),
-		d.words.Text("notify.daily.refused", refusals),
-		d.words.Text("notify.daily.cost", wording.Currency(d.Policy().Currency).Total(sum.Cost)),
+		d.words.Text("notify.daily.refused", refused.Lost),
 	}
+	if refused.All() > refused.Lost {
+		lines = append(lines, d.words.Text("refusals.besides", refused.Retried, refused.Intended))
+	}
+	lines = append(lines, d.words.Text("notify.daily.cost", wording.Currency(d.Policy().Currency).Total(sum.Cost)))
 	if classes := adminapi.UnpricedIn(counts); len(classes) > 0 {
 		lines = append(lines, d.words.Text("statistics.unpriced", strings.Join(classes, ", ")))
 	}
 	allMessages := len(counts.Missing) == 0 && counts.Behind == 0 && counts.KeptFrom.IsZero()
+	allRefusals := len(refusals.Unanswered) == 0 && len(refusals.Dropped) == 0
 	if !allMessages || !allRefusals {
 		lines = append(lines, d.words.Text("notify.daily.incomplete"))
 	}
 	return lines
 }
 
-// countRefusals counts the refused submits of all members. It searches, because Log.Count takes one
-// account, and reports no dropped records.
-func (d *Daily) countRefusals(ctx context.Context, period journal.Filter) (count int, complete bool) {
-	q := refused.Query{Since: period.Since, Before: period.Before, Limit: journal.MaxLimit}
-	inPeriod := func(l refused.Loss) bool { return !l.Until.Before(period.Since) }
-	complete = true
-	for more := true; more; more = q.After != "" {
-		page, err := d.Refused.Find(ctx, q)
-		if err != nil || ctx.Err() != nil {
-			return count, false
-		}
-		count += len(page.Refused)
-		complete = complete && len(page.Unanswered) == 0 && !slices.ContainsFunc(page.Lost, inPeriod)
-		q.After = page.Next
+// downtime describes the outages that touch a day, in their whole length, and then the later ones.
+func (d *Daily) downtime(day journal.Day) (lines []string) {
+	uptime := (&state.Node{Store: d.opts.Store}).StoredUptime()
+	if len(uptime.Outages) == 0 {
+		return nil
 	}
-	return count, complete
+	// The first outage is the time before the installation. The last may not be stored yet.
+	outages := append(uptime.Outages[1:], state.Outage{From: uptime.Until, To: d.Now().UnixMilli()})
+	var ofDay, later []state.Outage
+	for _, o := range outages {
+		switch {
+		case o.To-o.From < minDowntime.Milliseconds(), o.To <= day.Start().UnixMilli():
+		case o.From < day.End().UnixMilli():
+			ofDay = append(ofDay, o)
+		default:
+			later = append(later, o)
+		}
+	}
+	for _, list := range [][]state.Outage{ofDay, later} {
+		if len(list) > 0 {
+			lines = append(lines, d.downtimeLine(list))
+		}
+	}
+	return lines
+}
+
+func (d *Daily) downtimeLine(outages []state.Outage) string {
+	var sum time.Duration
+	for _, o := range outages {
+		sum += time.Duration(o.To-o.From) * time.Millisecond
+	}
+	minute := func(ms int64) string { return time.UnixMilli(ms).In(configs.ChinaTime).Format("01-02 15:04") }
+	return d.words.Text("notify.daily.down", d.words.Duration(sum), minute(outages[0].From), minute(outages[len(outages)-1].To))
 }
 
 // openProblems lists the problems in the given number of bytes, the serious ones first.

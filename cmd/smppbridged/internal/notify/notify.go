@@ -52,6 +52,9 @@ const (
 	space = "notified"
 	// In this one, it has its extent, unless that is 0.
 	extentSpace = "notified-extent"
+	// This record exists while the last post of any member has failed. A new leader then goes on
+	// warning, and tries the robot until it works.
+	failureSpace, failureKey = "notify-failure", "robot"
 )
 
 // Cluster commits commands. *cluster.Node implements it.
@@ -111,7 +114,32 @@ type term struct {
 	known   map[string]*told // the problems whose start was posted
 	unsaved map[string]bool  // the keys whose entry in known has changed since the last save
 	rounds  int
-	failed  int // the round of the last post, if it failed
+
+	failed        bool // whether the last post failed
+	failedUnsaved bool // whether the registry says otherwise
+	retryAt       int  // no post is made before this round
+}
+
+func (n *Notifier) newTerm() term {
+	t := term{Notifier: n, unsaved: map[string]bool{}, failed: n.failureIsStored()}
+	if t.failed {
+		n.failing.Set(1)
+	}
+	return t
+}
+
+func (n *Notifier) failureIsStored() bool {
+	_, stored := n.opts.Store.Record(failureSpace, failureKey)
+	return stored
+}
+
+// failureItem stores whether the last post has failed.
+func failureItem(failed bool) store.PutItem {
+	item := store.PutItem{Space: failureSpace, Key: failureKey}
+	if failed {
+		item.Value = []byte(notPosted)
+	}
+	return item
 }
 
 // A told value holds what the group has read about a problem, and what has happened since.
@@ -130,7 +158,7 @@ func (n *Notifier) Lead(ctx context.Context) error {
 		return nil
 	}
 	defer n.failing.Set(0)
-	t := term{Notifier: n, unsaved: map[string]bool{}}
+	t := n.newTerm()
 	for {
 		select {
 		case <-ctx.Done():
@@ -163,15 +191,17 @@ func (t *term) round(ctx context.Context) error {
 	t.rounds++
 	changes := append(t.started(list), t.ended(list)...)
 	changes = changes[:min(len(changes), maxChanges)]
-	if t.failed == 0 && len(changes) == 0 || t.failed > 0 && t.rounds < t.failed+retryAfter {
+	if !t.failed && len(changes) == 0 || t.rounds < t.retryAt {
 		return nil
 	}
-	if err := t.post(ctx, t.text(changes)); err != nil {
-		t.failed = t.rounds
+	err = t.post(ctx, t.text(changes))
+	t.failed = err != nil
+	t.failedUnsaved = t.failed != t.failureIsStored()
+	if t.failed {
+		t.retryAt = t.rounds + retryAfter
 		t.failing.Set(1)
 		return err
 	}
-	t.failed = 0
 	t.failing.Set(0)
 	for _, c := range changes {
 		t.note(c)
@@ -282,7 +312,7 @@ func (t *term) ended(list adminapi.Problems) (changes []change) {
 // text returns the post for the changes.
 func (t *term) text(changes []change) string {
 	text := heading(t.words, t.opts.Node)
-	if t.failed > 0 {
+	if t.failed {
 		text += "\n\n" + t.words.Text("notify.again")
 	}
 	for i, c := range changes {
@@ -297,8 +327,11 @@ func (t *term) text(changes []change) string {
 
 func (t *term) save(ctx context.Context) error {
 	put := &store.Put{}
-	if len(t.unsaved) == 0 || t.opts.Store.ClusterVersion() < store.Since(put) {
+	if len(t.unsaved) == 0 && !t.failedUnsaved || t.opts.Store.ClusterVersion() < store.Since(put) {
 		return nil
+	}
+	if t.failedUnsaved {
+		put.Items = append(put.Items, failureItem(t.failed))
 	}
 	for key := range t.unsaved {
 		sentence, extent := store.PutItem{Space: space, Key: key}, store.PutItem{Space: extentSpace, Key: key}
@@ -316,5 +349,6 @@ func (t *term) save(ctx context.Context) error {
 		return fmt.Errorf("record the posted problems: %w", err)
 	}
 	clear(t.unsaved)
+	t.failedUnsaved = false
 	return nil
 }

@@ -154,3 +154,23 @@ func TestGrowthIsPostedOnce(t *testing.T) {
 	show(0, shrunkAfter)
 	show(1, 1, "worse now] shop")
 }
+
+func TestNextLeaderKnowsThatTheRobotIsBroken(t *testing.T) {
+	g := newGroup(t)
+	changeLeader := func(want float64) {
+		t.Helper()
+		err := g.save(t.Context())
+		g.failing.Set(0)
+		g.term = g.newTerm()
+		if got := testutil.ToFloat64(g.failing); got != want || err != nil {
+			t.Errorf("metric = %v, error = %v; want %v", got, err, want)
+		}
+	}
+	g.list.Problems, g.refusal = []adminapi.Problem{serious("account", "shop")}, errors.New("refused")
+	g.expect(1, "shop is broken")
+	changeLeader(1)
+	g.list.Problems, g.refusal = nil, nil
+	g.expect(1, "may have missed a problem")
+	changeLeader(0)
+	g.expect(20)
+}
