@@ -32,3 +32,25 @@ func TestAccountVerdictOnATerminalHasItsProblems(t *testing.T) {
 		wantParts(t, out, want)
 	}
 }
+
+func TestAccountsOnATerminalCountTheLostSubmits(t *testing.T) {
+	t.Parallel()
+	const report = `200 {"accounts":[{"system_id":"shop","refused":7,"messages":{}}]}`
+	const groups = `"groups":[{"account":"shop","class":"lost","count":2},{"account":"shop","class":"retried","count":41}]`
+	n := &devNode{t: t, command: func(args string) *exec.Cmd { return exec.Command("smppctl", strings.Fields(args)...) }}
+	for _, tc := range []struct{ answer, count, note string }{
+		{`200 {` + groups + `}`, "2", "41 for the client to retry"},
+		{`200 {` + groups + `,"dropped":[{}]}`, "2", "may be too low"},
+		{`200 {"unanswered":[{"node":"a"}]}`, "7", "A restart resets"},
+		{`404 {}`, "7", "A restart resets"},
+	} {
+		_, addr := newClusterNode(t, map[string][]string{
+			"/v1/accounts": {report}, "/v1/accounts/shop": {report}, "/v1/problems": {`200 {}`}, "/v1/messages/refused/count": {tc.answer},
+		})
+		wantParts(t, n.onTerminal("accounts --lang en --http "+addr), "0 "+tc.count+" -")
+		wantParts(t, n.onTerminal("accounts shop --lang en --http "+addr), tc.count+" refused", tc.note)
+		out, err := runCommand(t, "", "accounts", "shop", "--http", addr)
+		n.check(err)
+		wantParts(t, out, "7 refused")
+	}
+}

@@ -2,6 +2,7 @@ package watchcmd
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"io"
 	"slices"
@@ -13,6 +14,7 @@ import (
 	"smppbridge/bridge/accounts"
 	"smppbridge/bridge/refusal"
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/refusals"
 	"smppbridge/cmd/internal/wording"
 	"smppbridge/cmd/smppctl/internal/cli"
 )
@@ -26,7 +28,8 @@ The figures cover the whole cluster. You can send the command to any node.
   QUOTA    today's accepted messages, and the daily quota
   WINDOW   the messages without a final state, and their limit
   OUTBOX   the receipts and incoming messages that wait for the client
-  REFUSED  the refused submits of the last 24 hours, since each node's start
+  REFUSED  the refused submits of the last 24 hours. A terminal omits those that are intended, or that
+           the client should retry. A pipe, or a node without a journal, counts all since each node's start.
   PROBLEM  the most frequent reason of refused submits, refused binds, failed deliver_sm and failed webhooks`
 
 // NewAccounts returns the command "smppctl accounts".
@@ -49,13 +52,14 @@ func NewAccounts() *cobra.Command {
 }
 
 func printAccounts(cmd *cobra.Command, node adminapi.Client, report *accounts.Report, detailed bool) error {
-	table, add := cli.NewTableIn(cmd.OutOrStdout(), cli.TerminalLanguage(cmd)), addAccountDetails
+	table := cli.NewTableIn(cmd.OutOrStdout(), cli.TerminalLanguage(cmd))
 	if !detailed {
 		table.Rowf("ACCOUNT\tSTATE\tBINDS\tRATE\tQUOTA\tWINDOW\tOUTBOX\tREFUSED\tPROBLEM")
-		add = addAccountRow
 	}
 	problems := map[string][]adminapi.Problem{}
-	if cli.IsTerminal(table.Out) { // Scripts compare the state in a pipe.
+	var refused *refusals.Counts
+	if cli.IsTerminal(table.Out) { // Scripts compare the state and the count in a pipe.
+		refused = storedRefusals(cmd.Context(), node, report)
 		for _, p := range cli.KnownProblems(cmd.Context(), node) {
 			if p.Kind == adminapi.KindAccount {
 				problems[p.Object] = append(problems[p.Object], p)
@@ -64,7 +68,14 @@ func printAccounts(cmd *cobra.Command, node adminapi.Client, report *accounts.Re
 	}
 	for i := range report.Accounts {
 		a := &report.Accounts[i]
-		add(table, a, problems[a.SystemID])
+		if refused != nil {
+			a.Refused = int(refused.SumOf(a.SystemID).Lost)
+		}
+		if detailed {
+			addAccountDetails(table, a, problems[a.SystemID], refused)
+		} else {
+			addAccountRow(table, a, problems[a.SystemID])
+		}
 	}
 	err := table.Flush()
 	cli.WarnOfUnanswered(cmd, table.Words, report.Unanswered)
@@ -72,6 +83,22 @@ func printAccounts(cmd *cobra.Command, node adminapi.Client, report *accounts.Re
 		cmd.PrintErrln(table.Words.Text("smppctl.warning", table.Words.ReportWarning(w)))
 	}
 	return err
+}
+
+// storedRefusals counts the refusals of the last 24 hours. It returns nil if the report covers more
+// nodes, because one is older or has no journal.
+func storedRefusals(ctx context.Context, node adminapi.Client, report *accounts.Report) *refusals.Counts {
+	ctx, cancel := context.WithTimeout(ctx, cli.DetailsTimeout)
+	defer cancel()
+	q := refusals.Query{Since: time.Now().Add(-24 * time.Hour)}
+	if len(report.Accounts) == 1 {
+		q.Account = report.Accounts[0].SystemID
+	}
+	counts, err := adminapi.CountRefused.Call(ctx, node, q, nil)
+	if err != nil || len(counts.Unanswered) > len(report.Unanswered) {
+		return nil
+	}
+	return &counts
 }
 
 // accountVerdict joins an account's state and its worst problem, which is the first. It returns ""
@@ -137,7 +164,7 @@ func problemCell(words *wording.Language, a *accounts.Account) string {
 	return words.Word("fault."+operation, operation) + " (" + reason + ")"
 }
 
-func addAccountDetails(table *cli.Table, a *accounts.Account, problems []adminapi.Problem) {
+func addAccountDetails(table *cli.Table, a *accounts.Account, problems []adminapi.Problem, refused *refusals.Counts) {
 	unhindered := cli.TerminalOrPipe(table.Out, table.Words.Sprintf("no limit or pause blocks it"), table.Words.Text("smppctl.account.ok"))
 	table.Rowf("Account %s: %s", a.SystemID, cmp.Or(accountVerdict(table, a, problems), unhindered))
 	for _, p := range problems {
@@ -166,8 +193,12 @@ func addAccountDetails(table *cli.Table, a *accounts.Account, problems []adminap
 	table.Rowf("Waiting receipts and incoming messages: %d", a.Outbox)
 	if m := a.Messages; m != nil {
 		table.Rowf("Last 24 hours: %d refused, %d accepted, %d delivered, %d failed, %d unknown", a.Refused, m.Accepted, m.Delivered, m.Failed, m.Unknown)
-		table.Rowf("A restart resets a node's count of refusals. The command \"smppctl find --refused\" keeps them.")
-		if m.Incomplete {
+		if refused == nil {
+			table.Rowf("A restart resets a node's count of refusals. The command \"smppctl find --refused\" keeps them.")
+		} else if sum := refused.SumOf(a.SystemID); sum.All() > sum.Lost {
+			table.Rowf("%s", table.Words.Text("refusals.besides", sum.Retried, sum.Intended))
+		}
+		if m.Incomplete || refused != nil && len(refused.Dropped) > 0 {
 			table.Rowf("These counts may be too low, because the journal has a gap.")
 		}
 		for i, f := range m.Failures {
