@@ -1,8 +1,11 @@
 package bridge
 
 import (
+	"net/netip"
+
 	"smppbridge/bridge/accounts"
 	"smppbridge/bridge/httpapi/access"
+	"smppbridge/bridge/internal/streak"
 	"smppbridge/cluster/gather"
 	"smppbridge/configs"
 	"smppbridge/smpp"
@@ -24,4 +27,11 @@ func NewHTTPGuard(b *Bridge, cfg configs.API) *access.Guard {
 // submits that the SMPP server itself refuses.
 func SessionRefusals(b *Bridge) func(*smpp.Session, smpp.Destination, error) {
 	return b.acceptor.SessionRefused
+}
+
+// FailedHandshakes returns the callback for a TLS handshake that fails after its ClientHello. The
+// callback records a refused login, with the operation refusal.OpBind or refusal.OpHTTP. It does
+// nothing without Config.Registerer.
+func FailedHandshakes(b *Bridge) func(operation string, from netip.AddrPort) {
+	return streak.In(b.cfg.Registerer, b.state).FailedHandshake
 }

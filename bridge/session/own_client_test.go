@@ -11,6 +11,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/testutil"
 
 	"smppbridge/bridge/policy"
+	"smppbridge/bridge/refusal"
 	"smppbridge/smpp"
 	"smppbridge/store"
 )
@@ -109,8 +110,50 @@ func TestBarredAddressBesideAWorkingClientIsNoOutage(t *testing.T) {
 		expect("198.51.100.1", 10, 0)
 		expect("198.51.100.2", 10, 10)
 		pass(time.Hour)
-		expect("198.51.100.1", 10, 10)
+		expect("198.51.100.1", 10, 0)
 	})
+}
+
+func TestFailedHandshakesCountAsRefusedLogins(t *testing.T) {
+	const usual, other = "192.0.2.1", "192.0.2.2"
+	nothing := func(*rig) {}
+	login := func(from, account, password string) func(*rig) {
+		return func(r *rig) { r.bindFrom(from, account, password) }
+	}
+	bound := func(r *rig) { r.bind(usual, "near", smpp.Transmitter).answering() }
+	for _, c := range []struct {
+		name, from    string
+		before, after func(*rig)
+		want          float64
+	}{
+		{"the client", usual, nothing, nothing, 30},
+		{"a stranger", other, nothing, nothing, 0},
+		{"another account's address", other, login(other, "any", rigPassword), nothing, 30},
+		{"two accounts", usual, login(usual, "any", rigPassword), nothing, 60},
+		{"a bound account", usual, bound, nothing, 0},
+		{"the client logs in", usual, nothing, login(usual, "near", rigPassword), 0},
+		{"its address logs in", usual, nothing, login(usual, "any", rigPassword), 0},
+		{"another address logs in", usual, nothing, login(other, "any", rigPassword), 30},
+		{"a wrong password stays", usual, login(usual, "near", "no"), login(usual, "any", rigPassword), 1},
+	} {
+		inRig(t, func(t *testing.T, r *rig) {
+			r.bindFrom(usual, "near", rigPassword)
+			pass(time.Second)
+			c.before(r)
+			pass(time.Second)
+			for range 30 {
+				r.countHandshake(refusal.OpBind, netip.MustParseAddrPort(c.from+":1"))
+			}
+			c.after(r)
+			pass(time.Second)
+			if own, all := r.recentFailures("login"), r.recentFailures("any_login"); own != c.want || all != c.want {
+				t.Errorf("%s: %v of %v refusals count as the client's, want %v", c.name, own, all, c.want)
+			}
+			if r.lockout.check(source{account: "near", network: netip.MustParsePrefix(c.from + "/32")}, false) != nil {
+				t.Errorf("%s: the address is locked out", c.name)
+			}
+		})
+	}
 }
 
 // visible returns the metrics and the log.

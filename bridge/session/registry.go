@@ -95,6 +95,7 @@ type Registry struct {
 
 	streaks   *streak.Counts
 	addresses *loginAddresses
+	failsTLS  sync.Map // its keys are the networks with a failed handshake since their last login
 }
 
 // NewRegistry makes a Registry without sessions. DeliverTo must be called before the first bind.
@@ -109,6 +110,7 @@ func NewRegistry(node *state.Node, current *policy.Current, options smpp.Options
 		addresses: &loginAddresses{node: node, policy: current},
 	}
 	r.streaks.RefusedUnchecked = r.countUnchecked
+	r.streaks.FailedHandshake = r.countHandshake
 	r.metrics = newMetrics(reg, r.lockout)
 	if reg != nil {
 		reg.MustRegister(oldPasswordSessions{r})

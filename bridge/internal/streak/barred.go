@@ -3,6 +3,7 @@ package streak
 import (
 	"maps"
 	"net/netip"
+	"slices"
 	"time"
 )
 
@@ -11,22 +12,24 @@ const (
 	alarmRefusals = 10
 	alarmWait     = 2 * time.Minute
 
-	maxAlarms         = 2 // A client can move, go back, and move again.
-	forgetBarredAfter = time.Hour
-	maxBarred         = 64 // addresses of one account
+	maxAlarms = 2  // A client can move, go back, and move again.
+	maxBarred = 64 // addresses of one account
+
+	// A quiet address is forgotten after these periods.
+	forgetBarredAfter = 8 * 24 * time.Hour // It may try a batch each week.
+	forgetClientAfter = time.Hour          // It has logged in meanwhile, so its next refusals may be an outage.
 )
 
-// barredLogins holds the addresses that an account's settings have lately barred.
-type barredLogins struct {
-	addresses map[netip.Prefix]barredAddress
-	success   int64 // the account's latest login or accepted message
-}
+// barredLogins holds the addresses whose logins to an account have lately failed whatever their
+// password: its settings have barred them, or their TLS handshakes have failed.
+type barredLogins map[netip.Prefix]*barredAddress
 
 type barredAddress struct {
-	last   time.Time
-	tenth  time.Time // when inRow reached alarmRefusals
-	inRow  int       // refusals since the account's last success
-	alarms int       // earlier runs of refusals that were long enough for an alarm
+	inRow              int       // refusals since the account's last success
+	first, tenth, last time.Time // of those refusals
+	alarms             int       // earlier rows that the client ended too late to prevent an alarm
+	loggedIn           bool
+	handshakes         []int64 // the times of the failed ones since the address's last login, in Unix ms
 }
 
 // Bystander notes a barred login, and reports whether its address has already caused two alarms
@@ -34,25 +37,72 @@ type barredAddress struct {
 func (c *Counts) Bystander(name string, from netip.Prefix, at time.Time) bool {
 	a := c.lock(name)
 	defer a.mu.Unlock()
-	b := &a.barred
-	maps.DeleteFunc(b.addresses, func(_ netip.Prefix, x barredAddress) bool { return at.Sub(x.last) > forgetBarredAfter })
-	x, known := b.addresses[from]
-	if !known && len(b.addresses) >= maxBarred {
-		return false
+	x := a.noteBarred(from, at)
+	switch x.inRow++; x.inRow {
+	case 1:
+		x.first = at
+	case alarmRefusals:
+		x.tenth = at
 	}
-	if b.success > x.last.UnixMilli() {
-		if x.inRow >= alarmRefusals && x.last.Sub(x.tenth) >= alarmWait {
+	return x.alarms >= maxAlarms
+}
+
+// noteBarred returns the entry of an address that is refused at the given time.
+func (a *account) noteBarred(from netip.Prefix, at time.Time) *barredAddress {
+	if a.barred == nil {
+		a.barred = barredLogins{}
+	}
+	b := a.barred
+	maps.DeleteFunc(b, func(_ netip.Prefix, x *barredAddress) bool {
+		quiet := at.Sub(x.last)
+		return quiet > forgetBarredAfter || x.loggedIn && quiet > forgetClientAfter
+	})
+	if b[from] == nil {
+		if len(b) >= maxBarred {
+			byAge := func(p, q netip.Prefix) int { return b[p].last.Compare(b[q].last) }
+			delete(b, slices.MinFunc(slices.Collect(maps.Keys(b)), byAge))
+		}
+		b[from] = new(barredAddress)
+	}
+	b[from].last = at
+	return b[from]
+}
+
+// endRows notes a login or an accepted message of the account, at a time in Unix ms.
+func (b barredLogins) endRows(success int64) {
+	at := time.UnixMilli(success)
+	for _, x := range b {
+		if at.Before(x.first) {
+			continue
+		}
+		if x.inRow >= alarmRefusals && at.Sub(x.tenth) >= alarmWait {
 			x.alarms++
 		}
 		x.inRow = 0
 	}
-	x.last = at
-	if x.inRow++; x.inRow == alarmRefusals {
-		x.tenth = at
+}
+
+// MarkHandshake notes that the refused login at the given time was a failed TLS handshake. It may
+// have been meant for another account of that address.
+func (c *Counts) MarkHandshake(name string, from netip.Prefix, at time.Time) {
+	a := c.lock(name)
+	defer a.mu.Unlock()
+	x := a.noteBarred(from, at)
+	x.handshakes = append(x.handshakes, at.UnixMilli())
+	x.handshakes = x.handshakes[max(len(x.handshakes)-maxRefusals, 0):]
+}
+
+// AddressWorks notes a login from an address, perhaps to another account. Its failed handshakes then
+// count no longer. That proves no recovery of this account.
+func (c *Counts) AddressWorks(name string, from netip.Prefix) {
+	a := c.lock(name)
+	defer a.mu.Unlock()
+	x := a.barred[from]
+	if x == nil {
+		return
 	}
-	if b.addresses == nil {
-		b.addresses = map[netip.Prefix]barredAddress{}
+	for _, k := range [...]Kind{Login, AnyLogin} {
+		a.refusals[k] = slices.DeleteFunc(a.refusals[k], func(at int64) bool { return slices.Contains(x.handshakes, at) })
 	}
-	b.addresses[from] = x
-	return x.alarms >= maxAlarms
+	x.loggedIn, x.inRow, x.handshakes = true, 0, nil
 }

@@ -60,6 +60,8 @@ type Counts struct {
 	// RefusedUnchecked counts a login that was refused before any check of its account. Package session
 	// sets it before the first login.
 	RefusedUnchecked func(account string, from netip.Addr)
+	// FailedHandshake counts a failed TLS handshake. Package session sets it, too.
+	FailedHandshake func(operation string, from netip.AddrPort)
 
 	node     *state.Node
 	seed     maphash.Seed
@@ -89,6 +91,7 @@ func In(reg prometheus.Registerer, node *state.Node) *Counts {
 	desc := func(name, help string) *prometheus.Desc { return labelled(name, help, "account", "kind") }
 	c := &Counts{
 		RefusedUnchecked: func(string, netip.Addr) {},
+		FailedHandshake:  func(string, netip.AddrPort) {},
 
 		node: node, seed: maphash.MakeSeed(), routes: routes{failing: map[string]*failedCalls{}},
 		failures: desc("recent_failures", "By kind: this node's refusals since the last success, up to 100 (submit, login, any_login, new_address); "+
@@ -153,12 +156,12 @@ func (c *Counts) Accepted(name string, k Kind) {
 	a.lastSuccess[k], a.refusals[k] = c.node.Now().UnixMilli(), nil
 	if k == Login {
 		a.refusals[AnyLogin], a.refusals[NewAddress] = nil, nil
-		a.barred.success = a.lastSuccess[k]
+		a.barred.endRows(a.lastSuccess[k])
 	}
 }
 
 func (a *account) forgetRefusalsBefore(success int64) {
-	a.barred.success = max(a.barred.success, success)
+	a.barred.endRows(success)
 	a.acceptedAt = max(a.acceptedAt, success)
 	for k := range a.refusals {
 		a.refusals[k] = slices.DeleteFunc(a.refusals[k], func(at int64) bool { return at < success })
@@ -202,6 +205,7 @@ func (c *Counts) metricsOf(name string) (list []prometheus.Metric) {
 	a := c.lock(name)
 	defer a.mu.Unlock()
 	if len(binds) > 0 { // perhaps on another node
+		a.barred.endRows(now.UnixMilli())
 		a.refusals[Login], a.refusals[NewAddress] = nil, nil
 	}
 	counts := [kinds]int{message: len(a.messages.failed), newMessage: len(a.newMessages.failed), phone: a.failedPhones(), longText: len(a.longTexts.failed)}

@@ -29,7 +29,7 @@ next.SubmitsRefused: ["Check whether a route is down, an account's window is ful
 next.TextsUnmatched: ["An admin can collect the texts on the account's page “Moving a system” in the console. It adds approved templates, and drafts the missing ones.", "管理员可在控制台该账号的“迁移旧系统”页收集这些短信，添加已审核的模板，并为其余短信生成模板草稿。"]
 next.TextsKept: ["The console's page “Kept texts” has the cause and the next step for each wording. The old system must not submit them again.", "控制台的“暂存短信”页列有每种措辞的原因和下一步。请勿让旧系统重新提交这些短信。"]
 next.AccountRefused: ["See the reasons on the account's page, or with: smppctl accounts {1}. Correct the client or the policy. The client must then submit the refused messages again, except kept texts.", "请在账号页查看拒绝原因，或运行 smppctl accounts {1}。修正客户端或策略后，被拒绝的短信需要由客户端重新提交（已暂存的除外）。"]
-next.LoginsFail: ["See the reason and the address on the account's page, or with: smppctl accounts {1}. If the client is yours, correct its password or the account's bind settings.", "请在账号页查看原因和来源地址，或运行 smppctl accounts {1}。如果是自己的客户端，请修正它的密码或该账号的 bind 设置。"]
+next.LoginsFail: ["See the reason and the address on the account's page, or with: smppctl accounts {1}. If the client is yours, correct its password, its TLS settings or the account's bind settings.", "请在账号页查看原因和来源地址，或运行 smppctl accounts {1}。如果是自己的客户端，请修正它的密码、TLS 设置或该账号的 bind 设置。"]
 next.AccountThrottled: ["See on the account's page which limit is reached. Raise it, or have the client slow down.", "请在账号页查看达到了哪项限额，然后调高限额或让客户端放慢速度。"]
 next.PasswordGuessing: ["The log names the addresses. Block them at the firewall, or allow the account only from its own addresses.", "来源地址见日志。请在防火墙上拦截，或只允许该账号从指定地址连接。"]
 next.MessagesWait: ["Open a waiting message. Its page says what it waits for.", "请打开一条等待中的短信，页面会说明等待的原因。"]

@@ -2,7 +2,6 @@ package node
 
 import (
 	"context"
-	"crypto/tls"
 	"errors"
 	"net"
 	"net/http"
@@ -11,6 +10,7 @@ import (
 
 	"smppbridge/bridge"
 	"smppbridge/bridge/httpapi"
+	"smppbridge/bridge/refusal"
 	"smppbridge/cmd/internal/nodefiles"
 	"smppbridge/cmd/manual"
 	"smppbridge/cmd/smppbridged/internal/drain"
@@ -58,7 +58,7 @@ func (a *apiListener) start(context.Context) error {
 	srv := n.newHTTPServer("api", manual.WithDevelopersPage(handler))
 	a.clients = drain.WatchHTTP(srv)
 	if a.certificates != nil {
-		l = tls.NewListener(l, a.certificates.Config())
+		l = n.withClientTLS(l, a.certificates.Config(), refusal.OpHTTP)
 		watchHTTPCertificates(srv, a.certificates, n.Registry, "api")
 	}
 	go func() { // This goroutine exits when srv.Shutdown is called.

@@ -11,6 +11,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"smppbridge/bridge"
+	"smppbridge/bridge/refusal"
 	"smppbridge/cmd/internal/nodefiles"
 	"smppbridge/cmd/smppbridged/internal/drain"
 	"smppbridge/smpp"
@@ -102,7 +103,8 @@ func (n *Node) listenSMPP() (listeners []net.Listener, err error) {
 			return listeners, err
 		}
 		n.SMPPTLSAddr = l.Addr()
-		listeners = append(listeners, smpp.NewListener(l, smpp.Transport{TLS: config, Proxy: proxy}))
+		l = smpp.NewListener(l, smpp.Transport{Proxy: proxy})
+		listeners = append(listeners, n.withClientTLS(l, config, refusal.OpBind))
 	}
 	if len(listeners) == 0 {
 		return nil, errors.New("neither smpp.listen nor smpp.tls.listen is set")

@@ -13,7 +13,9 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+	"time"
 
+	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/configs"
 	"smppbridge/smpp"
@@ -88,6 +90,45 @@ func TestBothListeners(t *testing.T) {
 		}
 		secure.MustSubmit(Phone, "private: on the old connection")
 	})
+}
+
+func TestDistrustedCertificateIsAProblem(t *testing.T) {
+	for _, port := range []string{"SMPP", "HTTP"} {
+		InFakeTime(t, func(t *testing.T) {
+			change, cert := withTLS(t, t.TempDir())
+			s := StartSystem(t, change, func(o *node.Options) {
+				o.API.Listen, o.API.TLS = "127.0.0.1:0", configs.HTTPTLS{CertFile: o.SMPP.TLS.CertFile, KeyFile: o.SMPP.TLS.KeyFile}
+			})
+			listed := func() bool { return listsProblem(decoded[adminapi.Problems](s, "/v1/problems"), "LoginsFail", "test") }
+			s.Bind("test", smpp.Transmitter)
+			s.Eventually("the address is stored", func() bool { return s.Store.RecordCount("login-addresses") > 0 })
+			s.restart()
+			time.Sleep(2 * time.Second)
+
+			addr := map[string]net.Addr{"SMPP": s.SMPPTLSAddr, "HTTP": s.APIAddr}[port].String()
+			hangUp := func(conn net.Conn, err error) {
+				if err == nil {
+					conn.Close()
+				}
+			}
+			distrusting := &tls.Config{RootCAs: x509.NewCertPool(), ServerName: "localhost"}
+			for range 9 {
+				hangUp(DialTLS(addr, distrusting))
+			}
+			// Health checks do not count.
+			hangUp(dial("tcp", addr))
+			hangUp(DialTLS(addr, &tls.Config{InsecureSkipVerify: true}))
+			time.Sleep(15 * time.Second)
+			Want(t, port+": a problem after nine failures", listed(), false)
+
+			hangUp(DialTLS(addr, distrusting))
+			s.Eventually(port+": the problem", listed)
+			userAt(t, s.HTTPAddr.String()).with("Accept-Language", "zh").browse(200, "/accounts/test").shows("TLS 握手失败")
+			_, err := s.bindTLS("test", cert)
+			Want(t, "error of the bind", err, nil)
+			s.Eventually(port+": the recovery", func() bool { return !listed() })
+		})
+	}
 }
 
 func TestTLSListenerAlone(t *testing.T) {
