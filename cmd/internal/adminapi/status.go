@@ -25,4 +25,7 @@ type Status struct {
 	// ReportSources says for each route how its delivery reports arrive: "pushed" (also by a queue),
 	// or "asked" if they come only as answers to queries. A route without any result yet is absent.
 	ReportSources map[string]string `json:"report_sources,omitempty"`
+
+	ChatGroup bool `json:"chat_group,omitempty"` // whether this node has notify.url_file
+	BackedUp  bool `json:"backed_up,omitempty"`  // whether any node has ever sent a backup of the state
 }

@@ -66,6 +66,8 @@ func (s *Server) status(r request, _ empty) (adminapi.Status, error) {
 		Paused:        s.Bridge.Paused(),
 		PolicyVersion: s.Store.Policy().Version,
 		ReportSources: s.Bridge.ReportSources(),
+		ChatGroup:     s.Config.Notify.URLFile != "",
+		BackedUp:      s.backedUp(),
 		Messages:      states,
 		Outbox:        f.Outbox,
 		Binds:         s.Store.AllBinds(),

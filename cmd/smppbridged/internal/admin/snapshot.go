@@ -7,14 +7,39 @@ import (
 	"time"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/store"
 )
 
 const syncWithin = 5 * time.Second // timeout for catching up with the leader
 
-// snapshot sends a backup, which is a consistent copy of the state file with checksums. The node
+// This record of the registry exists after the first backup.
+const backupSpace, backupKey = "backup", "first"
+
+func (s *Server) backedUp() bool {
+	_, ok := s.Store.Record(backupSpace, backupKey)
+	return ok
+}
+
+// snapshot sends a backup, and records the first one for the console's first steps.
+func (s *Server) snapshot(r request) error {
+	if err := s.sendSnapshot(r); err != nil {
+		return err
+	}
+	put := &store.Put{Items: []store.PutItem{{Space: backupSpace, Key: backupKey, Value: []byte("sent")}}}
+	noLeader := r.W.Header().Get(adminapi.HeaderStale) != ""
+	if s.backedUp() || noLeader || s.Store.ClusterVersion() < store.Since(put) {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(r.Context()), syncWithin) // The client may have left.
+	defer cancel()
+	_, _ = s.Cluster.Propose(ctx, put) // After an error, the next backup tries again.
+	return nil
+}
+
+// sendSnapshot sends a backup, which is a consistent copy of the state file with checksums. The node
 // first tries to catch up with the leader. If it cannot, it still sends the backup, but sets
 // HeaderStale.
-func (s *Server) snapshot(r request) error {
+func (s *Server) sendSnapshot(r request) error {
 	if !s.snapshots.TryLock() {
 		return adminapi.Refuse(http.StatusTooManyRequests, "another snapshot is being read; try again when it is done")
 	}

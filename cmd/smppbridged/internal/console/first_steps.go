@@ -62,6 +62,8 @@ func (r *request) firstSteps() (v firstSteps) {
 		{"client", "/accounts", client},
 		{"reports", "/manual/start.md#delivery-reports", reported},
 		{"user", "/manual/access.md", r.caller.LoggedIn},
+		{"chat", "/manual/monitoring.md#a-chat-group", status.ChatGroup},
+		{"backup", "/manual/daily.md#back-up", status.BackedUp},
 	}
 	v.Move = link{r.t("texts.label"), "/move", r.mayOpen("/move")}
 	for _, s := range steps {

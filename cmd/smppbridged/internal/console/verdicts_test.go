@@ -212,7 +212,7 @@ func TestVerdicts(t *testing.T) {
 		{"healthy", "/accounts/a", site{}, []string{"verdict ok", "has no problem", "!btn"}},
 		{"healthy for a viewer", "/", site{user: viewer}, []string{"All is well", "!btn", "!Ask"}},
 		{"healthy for a limited user", "/", site{user: limitedOperator}, []string{"Your accounts", "!All is well"}},
-		{"first steps", "/", site{answers: answer("/v1/status", "{}")}, []string{"3 steps remain", `href="/test"`}},
+		{"first steps", "/", site{answers: answer("/v1/status", "{}")}, []string{"5 steps remain", `href="/test"`}},
 		{"first steps of a viewer", "/", site{answers: answer("/v1/status", "{}"), user: viewer}, []string{askRole, "!btn"}},
 		{"refusals on a new node", "/", site{answers: answer("/v1/status", "{}"), refused: refusalsOf("bad_number")}, []string{"201 submits"}},
 

@@ -10,7 +10,9 @@ import (
 
 func TestConsoleOverview(t *testing.T) {
 	InFakeTime(t, func(t *testing.T) {
-		s := StartSystem(t)
+		s := StartSystem(t, new(chatGroup).connect(t))
+		s.admin("GET", "/v1/cluster/snapshot")
+		s.Eventually("the backup is recorded", func() bool { return s.Store.RecordCount("backup") > 0 })
 		guest := userAt(t, s.HTTPAddr.String())
 		guest.browse(200, "/").shows(`<a href="/test">Send a test</a><p>`, "Connect a client</a>", "Add the first user</a>", "!All is well", "!only when the node asks")
 		c := s.Bind("test", smpp.Transceiver)
@@ -44,6 +46,18 @@ func TestConsoleListsTheFirstStepsUntil100Messages(t *testing.T) {
 		newest := guest.browse(200, "/messages?account=test")
 		newest.shows("101 messages", "101 waiting or sent", "/messages/export.csv?account=test", "!/messages/0000000001")
 		guest.browse(200, newest.submatch(`href="([^"]*after=[^"]*)"`)).shows("/messages/0000000001")
+	})
+}
+
+func TestFirstStepsHaveTheChatGroupAndABackup(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		s := StartSystem(t)
+		userAt(t, s.HTTPAddr.String()).browse(200, "/").shows("Connect a chat group</a>", "Make the first backup</a>")
+		s.admin("GET", "/v1/cluster/snapshot")
+		s.Eventually("the backup is recorded", func() bool { return s.Store.RecordCount("backup") > 0 })
+		new(chatGroup).connect(t)(&s.Opts)
+		s.restart()
+		userAt(t, s.HTTPAddr.String()).browse(200, "/").shows("Connect a chat group</b>", "Make the first backup</b>")
 	})
 }
 
