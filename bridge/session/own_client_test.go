@@ -114,6 +114,46 @@ func TestBarredAddressBesideAWorkingClientIsNoOutage(t *testing.T) {
 	})
 }
 
+func TestThirdBarredBatchCountsOnlyFromTheClientsAddress(t *testing.T) {
+	const usual, barred = "192.0.2.1", "198.51.100.1"
+	login := func(r *rig) { r.bindFrom(usual, "near", rigPassword) }
+	bindElsewhere := func(r *rig) {
+		bind := store.Bind{Node: "n2", Incarnation: 1, Session: uint64(r.node.Now().Unix()), Account: "near"}
+		for _, cmd := range []store.Command{
+			&store.BindOpen{Bind: bind, Limit: 1},
+			&store.BindClose{Node: bind.Node, Incarnation: bind.Incarnation, Session: bind.Session},
+		} {
+			if _, err := r.node.Commit(r.t.Context(), cmd); err != nil {
+				r.t.Fatal(err)
+			}
+			r.recentFailures("login")
+		}
+	}
+	for _, c := range []struct {
+		name, from string
+		works      func(*rig)
+		third      float64
+	}{
+		{"the client's own outages", usual, login, 10},
+		{"the client binds on another node", barred, bindElsewhere, 0},
+	} {
+		inRig(t, func(t *testing.T, r *rig) {
+			login(r)
+			for i, want := range []float64{10, 10, c.third} {
+				pass(time.Hour)
+				for range 10 {
+					r.countUnchecked("near", netip.MustParseAddr(c.from))
+				}
+				if got := r.recentFailures("login"); got != want {
+					t.Errorf("%s: batch %d counts as %v logins, want %v", c.name, i+1, got, want)
+				}
+				pass(2 * time.Minute)
+				c.works(r)
+			}
+		})
+	}
+}
+
 func TestFailedHandshakesCountAsRefusedLogins(t *testing.T) {
 	const usual, other = "192.0.2.1", "192.0.2.2"
 	nothing := func(*rig) {}

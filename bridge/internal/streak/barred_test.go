@@ -36,8 +36,8 @@ func TestBarredBatchesAlarmTwice(t *testing.T) {
 				}
 			}
 			a := c.lock("a")
-			a.barred.endRows(at.Add(tc.success).UnixMilli())
-			a.barred.endRows(at.Add(tc.pause / 2).UnixMilli())
+			a.forgetRefusalsBefore(at.Add(tc.success).UnixMilli())
+			a.forgetRefusalsBefore(at.Add(tc.pause / 2).UnixMilli())
 			if len(a.barred) > maxBarred {
 				t.Errorf("%s: %d addresses are kept", tc.name, len(a.barred))
 			}
