@@ -5,7 +5,10 @@ import (
 	"time"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/policytext"
+	"smppbridge/cmd/internal/refusals"
 	"smppbridge/cmd/internal/wording"
+	"smppbridge/configs"
 	"smppbridge/configs/textfile"
 	"smppbridge/store/journal"
 )
@@ -23,7 +26,38 @@ var ErrNoJournal = textfile.Errorf("a trial needs the journal, but journal.enabl
 type baseline struct {
 	version uint64
 	results adminapi.TrialResults
+	slower  bool // the trial lowers a limit whose refusals ask the client to retry
 }
+
+// failures counts the refusals that speak against a trial. Nothing shows whether a client retries, so the
+// refusals of a limit count if the trial itself has lowered it.
+func (b *baseline) failures(refused refusals.Sum) int64 {
+	if b.slower {
+		return refused.Lost + refused.Retried
+	}
+	return refused.Lost
+}
+
+// slowsDown reports whether a trial lowers its account's rate, burst or window.
+func (m *Monitor) slowsDown(t *adminapi.Trial) (bool, error) {
+	var accounts [2]configs.Account
+	for i, version := range []uint64{t.Version - 1, t.Version} {
+		p, err := m.Store.PolicyVersion(version)
+		if err != nil {
+			return false, err
+		}
+		for _, a := range policytext.Parse(p.Doc).Accounts {
+			if a.SystemID == t.Account {
+				accounts[i] = a
+			}
+		}
+	}
+	old, tried := &accounts[0], &accounts[1]
+	return isLower(tried.Rate, old.Rate) || isLower(tried.Burst, old.Burst) || isLower(tried.Window, old.Window), nil
+}
+
+// isLower compares two limits, where 0 is none.
+func isLower[T int | float64](limit, old T) bool { return limit > 0 && (old == 0 || limit < old) }
 
 // count fills in the results of a trial. After an error, t is unchanged.
 func (m *Monitor) count(ctx context.Context, t *adminapi.Trial) error {
@@ -39,7 +73,11 @@ func (m *Monitor) count(ctx context.Context, t *adminapi.Trial) error {
 		if err != nil {
 			return err
 		}
-		usual = &baseline{t.Version, results}
+		slower, err := m.slowsDown(t)
+		if err != nil {
+			return err
+		}
+		usual = &baseline{t.Version, results, slower}
 		m.baseline.Store(usual)
 	}
 	current, complete, err := m.countMessages(ctx, t.Account, t.Since, t.Until)
@@ -50,8 +88,8 @@ func (m *Monitor) count(ctx context.Context, t *adminapi.Trial) error {
 		t.Incomplete = wording.FromContext(ctx).Text("policy.trial_gap")
 	}
 	before, during := m.Refused.Between(ctx, dayBefore, t.Since), m.Refused.Between(ctx, t.Since, t.Until)
-	t.Usual = withRefused(usual.results, before.SumOf(t.Account).Lost)
-	t.Current = withRefused(current, during.SumOf(t.Account).Lost)
+	t.Usual = withRefused(usual.results, usual.failures(before.SumOf(t.Account)))
+	t.Current = withRefused(current, usual.failures(during.SumOf(t.Account)))
 	for _, u := range during.Unanswered {
 		t.Unanswered = append(t.Unanswered, u.Node)
 	}
