@@ -165,6 +165,7 @@ const (
 	// linkForm has one group: the part that may belong to one customer.
 	linkForm    = `(?i:https?://)?(?:[[:alnum:]-]+\.)+[[:alpha:]]{2,}(?:/(?:[a-z]{1,8}/)*)?([\w/?=&#%:@.+~-]*)[，。；！、）,;!)]?`
 	clauseMarks = "，。；！？、：,;!?"
+	eyeCatchers = "※⚠❗🚨🔔📢📣📌⏰🎉🎊✨\uFE0F" // They only call attention to the words beside them.
 )
 
 var (
@@ -175,9 +176,9 @@ var (
 )
 
 // divide makes fixed text of a value's brackets, emoji and domains, and cuts a long rest between its
-// clauses. Several emoji can be the boxes of a form, and one alone can be the answer, so neither is left out.
+// clauses.
 func divide(value string) (d division, ok bool) {
-	if n := len(emoji.FindAllString(value, 2)); n > 1 || n == 1 && !hasWord(value) {
+	if needsEmoji(value) {
 		return d, false
 	}
 	fixedParts, done := marks, 0
@@ -201,6 +202,16 @@ func divide(value string) (d division, ok bool) {
 	}
 	ok = d.addWords(value[done:])
 	return d, ok && !slices.ContainsFunc(d.values, template.HasURL)
+}
+
+// needsEmoji reports whether a value could lose its meaning without its emoji, as 备份❌ and ➖5℃ do.
+// Even eye-catchers can mark the items of a list, or be the whole answer.
+func needsEmoji(value string) bool {
+	found := emoji.FindAllString(value, 2)
+	if len(found) == 0 {
+		return false
+	}
+	return len(found) > 1 || strings.Trim(found[0], eyeCatchers) != "" || !hasWord(value)
 }
 
 // addWords adds a text as few values. It fails if a clause is too long for a variable.

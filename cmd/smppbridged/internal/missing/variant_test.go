@@ -72,7 +72,7 @@ func TestOneRefusedValueGetsADraftThatSendsIt(t *testing.T) {
 }
 
 func TestManyRefusedValuesGetOneDraft(t *testing.T) {
-	for _, value := range []string{"-{amount}", "【紧急】{name}漏气", "🔥{amount}", "{name}家🔥漏气", "见example.com/{place}", ""} {
+	for _, value := range []string{"-{amount}", "【紧急】{name}漏气", "🔔{amount}", "{name}家🔔漏气", "见example.com/{place}", ""} {
 		s, texts := newSite(t, adopt("notice", meter, "decimal")), fill(meterText(value), 12)
 		if r := s.find(t, texts); len(r.Groups) != 1 || r.Groups[0].Draft == nil || check.Draft(r.Groups[0].Draft).HasError() {
 			t.Errorf("%s: got %s, want one draft", value, describe(r))
@@ -84,7 +84,7 @@ func TestManyRefusedValuesGetOneDraft(t *testing.T) {
 
 func TestValuesThatNoVariantCarries(t *testing.T) {
 	for _, value := range []string{strings.Repeat("满", 36), "10.0.0.1", "example.com/x7Yz90AbC", "example.com?u=1", "example.com/x7已欠费",
-		"☑阳性☐阴性", "❌", "验证码482913", "欠费回T退订"} {
+		"☑阳性☐阴性", "备份❌", "➖5℃", "血糖⬆", "主库🔴", "🚫通行", "⚠️❌备份", "⚠️", "⚠️甲⚠️乙", "验证码482913", "欠费回T退订"} {
 		if r := newSite(t, adopt("notice", meter, "digits")).find(t, fill(meterText(value), 1)); r.Groups[0].Draft != nil {
 			t.Errorf("%s: got %s, want no draft", value, describe(r))
 		}
@@ -93,8 +93,8 @@ func TestValuesThatNoVariantCarries(t *testing.T) {
 
 func TestAVariantNeverHasTheTextOfATemplate(t *testing.T) {
 	s := newSite(t, adopt("notice", meter, "digits"))
-	s.fileAndAdd(t, fill(meterText("🔥漏气"), 1))
-	if r := s.find(t, fill(meterText("💧漏水"), 1)); !strings.Contains(describe(r), "…${text2}") {
+	s.fileAndAdd(t, fill(meterText("🔔漏气"), 1))
+	if r := s.find(t, fill(meterText("🚨漏水"), 1)); !strings.Contains(describe(r), "…${text2}") {
 		t.Errorf("got %s; want another variable, because filing finds a template by its text", describe(r))
 	}
 }
