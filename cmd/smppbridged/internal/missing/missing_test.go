@@ -232,12 +232,12 @@ func TestGroupsUnderOtherPolicies(t *testing.T) {
 }
 
 func TestACorrectedTemplateIsFoundByItsName(t *testing.T) {
-	const draft, kinds = "20 no_template draft 【青禾医院】" + visit, " [{name [any]} {time [time any]}] for [all];"
+	const draft, kinds = "20 no_template draft 【青禾医院】" + visit, " [{name [name any]} {time [time any]}] for [all];"
 	for entry, want := range map[string]string{
 		"V pending 预约成功：${time}，就诊人${name}。": draft + " pending V;",
 		"V passed 预约成功：${time}，就诊人${name}。":  "20 approved V accepts 20 as " + visit + kinds,
 		"V passed 预约成功：${time}，就诊人${a}。": "20 approved V accepts 20 as ${a}您好，您已成功预约${time}心内科门诊，请提前取号。" +
-			" [{a [any]} {time [time any]}] for [all];",
+			" [{a [name any]} {time [time any]}] for [all];",
 		"V passed 预约成功：${a}，就诊人${b}。":                 draft + " passed V;",
 		"V passed 预约成功：${a}。":                         draft + " passed V;",
 		"V passed 预约成功：${name}，时间${time}，地点${place}。": draft + " passed V;",
@@ -245,7 +245,7 @@ func TestACorrectedTemplateIsFoundByItsName(t *testing.T) {
 		// These templates match the texts.
 		"V passed " + visit: "20 approved V accepts 20" + kinds,
 		"V passed ${name}您好，您已成功预约${time}门诊，请提前取号。":        "20 approved V accepts 20 or unchanged as " + visit + kinds,
-		"V passed ${name}您好，您已成功预约${what}门诊，请提前取号。":        "20 approved V accepts 20 [{name [any]} {what [any]}] for [all];",
+		"V passed ${name}您好，您已成功预约${what}门诊，请提前取号。":        "20 approved V accepts 20 [{name [name any]} {what [any]}] for [all];",
 		"V passed ${name}心内科门诊，请提前取号。":                     "20 approved V accepts 20 [{name [any]}] for [all];",
 		"V passed ${name}您好，您已${how}预约${time}心内科门诊，请提前取号。": "20 approved V accepts 20 [{name [name any]} {how [any]} {time [time any]}] for [all];",
 	} {
@@ -268,7 +268,7 @@ func TestASecondFilingShowsItsReview(t *testing.T) {
 func TestAnEmojiBesideAVariableCanBeLeftOut(t *testing.T) {
 	c := cloudAccount("first", "V passed "+visit)
 	c.Templates[0].Name = drafts.TemplateName("🎉" + visit)
-	const want = "20 approved V accepts 20 as 🎉" + visit + " [{name [any]} {time [time any]}] for [all];"
+	const want = "20 approved V accepts 20 as 🎉" + visit + " [{name [name any]} {time [time any]}] for [all];"
 	if r, err := Find(parsePolicy(t), "his", []catalog.Status{c}, fill("🎉"+visitText, 20), nil); err != nil || describe(r) != want {
 		t.Errorf("error %v, groups:\n got %s\nwant %s", err, describe(r), want)
 	}

@@ -157,9 +157,6 @@ func (o *Offer) guessKinds(values map[string][]string, codeVariable string, asOt
 		if kind == decimal && keepsCommas { // The draft's commas were in the texts of another group.
 			kind = template.Number.String()
 		}
-		if kind == template.Name.String() && slices.Contains(asOthers, name) { // It takes 王* and 李四(2床) too.
-			kind = template.Any.String()
-		}
 		o.matching.Vars[name], _ = template.ParseRule(kind, 0, 0) // These kinds are valid.
 		kinds := slices.Concat([]string{kind}, widerKinds[kind], []string{template.Any.String()})
 		if keepsCommas && isAmount(text, name, values[name]) {

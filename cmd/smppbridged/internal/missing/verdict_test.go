@@ -236,7 +236,7 @@ func TestOffersShowTheirChange(t *testing.T) {
 		{"已退款-1,234元，请查收。", refund, "number <nil>"},
 		{"已退款10,20元，请查收。", refund, "number <nil>"},
 		{"请打扫101,102房间。", "请打扫${n}房间。", "number <nil>"},
-		{visitText, "${name}，预约成功。", "any &{**您好，您已成功预约****心内科门诊，请提前取号。 **，预约成功。 true [${time}]}"},
+		{visitText, "${name}，预约成功。", "name &{**您好，您已成功预约****心内科门诊，请提前取号。 **，预约成功。 true [${time}]}"},
 	} {
 		o := newSite(t, approve("V", "notice", tt.approved), namedAfter(visit)).find(t, fill(tt.text, 20)).Groups[0].Offer
 		if got := fmt.Sprintf("%s %v", o.Variables[0].Kinds[0], o.Change); got != tt.want {
