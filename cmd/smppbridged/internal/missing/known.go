@@ -31,7 +31,7 @@ type Template struct {
 	listedAs    string // its type at Alibaba Cloud, or ""
 	allowed     bool   // the account may use it
 	withdrawn   bool   // no cloud account of the account's routes sends it
-	shortens    bool   // a variable has the key "shorten"
+	hasSettings bool   // see the function of that name
 }
 
 // A Signature is a sender name, as the account and Alibaba Cloud know it.
@@ -129,16 +129,23 @@ func (k *known) addPolicy(catalogs []catalog.Status) {
 		compiled, _ := k.account.TemplateSet.Lookup(t.Code)
 		sends := func(c catalog.Status) bool { return c.Lacking.Templates[t.Code] == "" }
 		k.templates[t.Code] = &Template{Template: compiled, Approved: t.Approved(), Class: t.Class, InPolicy: true,
-			Abroad:    cmp.Or(t.Numbers, k.doc.Classes[t.Class].Numbers) == configs.NumbersInternational,
-			Differs:   slices.ContainsFunc(catalogs, func(c catalog.Status) bool { return slices.Contains(c.Differs, t.Code) }),
-			allowed:   k.account.MayUseTemplate(t.Code),
-			withdrawn: len(catalogs) > 0 && !slices.ContainsFunc(catalogs, sends)}
-		for _, rule := range t.Vars {
-			if rule.Shorten {
-				k.templates[t.Code].shortens = true
-			}
+			Abroad:      cmp.Or(t.Numbers, k.doc.Classes[t.Class].Numbers) == configs.NumbersInternational,
+			Differs:     slices.ContainsFunc(catalogs, func(c catalog.Status) bool { return slices.Contains(c.Differs, t.Code) }),
+			allowed:     k.account.MayUseTemplate(t.Code),
+			withdrawn:   len(catalogs) > 0 && !slices.ContainsFunc(catalogs, sends),
+			hasSettings: hasSettings(&t)}
+	}
+}
+
+// hasSettings reports whether a template has keys that a newly added one does not get.
+func hasSettings(t *configs.Template) bool {
+	for _, rule := range t.Vars {
+		if rule.Shorten {
+			return true
 		}
 	}
+	isUnlimited := t.PhoneLimit != nil && !*t.PhoneLimit
+	return isUnlimited || t.Tencent.ID != "" || t.AliyunIntl.ID != ""
 }
 
 func (k *known) addCloud(cloud []*provider.CatalogTemplate) {

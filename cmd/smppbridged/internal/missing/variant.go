@@ -38,8 +38,8 @@ func (f *finder) draftVariants(members []*member, draftOf map[string]*drafts.Dra
 		if isUseless {
 			delete(draftOf, m.text)
 		}
-		// With more fixed text, a variant would claim the texts that t shortens today, and refuse them.
-		mayDisplace := t.shortens && m.refusal.cause != KindRefuses
+		// With more fixed text, a variant would claim texts that t sends today, and treat them differently.
+		mayDisplace := (t.hasSettings || t.Class != t.variantClass()) && m.refusal.cause != KindRefuses
 		if t.mayHaveVariants() && !mayDisplace && (isUseless || faulty[d]) {
 			refused[t.Code] = append(refused[t.Code], m)
 		}
@@ -70,6 +70,13 @@ func (t *Template) mayHaveVariants() bool {
 	return !t.Abroad && t.Class != drafts.OTP && t.listedAs != drafts.OTP
 }
 
+func (t *Template) variantClass() string {
+	if cmp.Or(t.listedAs, t.Class) == drafts.Promotion {
+		return drafts.Promotion
+	}
+	return drafts.Notice
+}
+
 // repeats reports whether a draft has the wording and the type of a template.
 func repeats(d *drafts.Draft, t *Template) bool {
 	return wordingOf(t.Text) == wordingOf(d.ForClients().Text) && !needsNotice(d, t)
@@ -81,10 +88,7 @@ func needsNotice(d *drafts.Draft, t *Template) bool {
 }
 
 func originalOf(t *Template, taken map[string]bool) infer.Original {
-	o := infer.Original{Text: t.Text, Approved: t.Approved, Class: drafts.Notice, Rules: map[string]template.VarRule{}, Taken: taken}
-	if cmp.Or(t.listedAs, t.Class) == drafts.Promotion {
-		o.Class = drafts.Promotion
-	}
+	o := infer.Original{Text: t.Text, Approved: t.Approved, Class: t.variantClass(), Rules: map[string]template.VarRule{}, Taken: taken}
 	if len(Dropped(t.Approved, t.Text)) > 0 { // It is not known which value such a variable gets.
 		o.Approved = t.Text
 	}

@@ -127,12 +127,20 @@ func TestAVariantNarrowsNoOtherVariable(t *testing.T) {
 	}
 }
 
-func TestNoVariantDisplacesATemplateThatShortens(t *testing.T) {
-	s := newSite(t, adopt("notice", meter, "digits"))
-	s.Templates[len(s.Templates)-1].Vars["id"] = configs.VarRule{Kind: "any", Shorten: true}
-	for value, wantDraft := range map[string]bool{"-1": true, "【紧急】": false} {
-		if r := s.find(t, fill(meterText(value), 1)); (r.Groups[0].Draft != nil) != wantDraft {
-			t.Errorf("%s: got %s, want a draft = %v", value, describe(r), wantDraft)
+func TestNoVariantDisplacesATemplateWithSettings(t *testing.T) {
+	for key, set := range map[string]func(*configs.Template){
+		"shorten":     func(p *configs.Template) { p.Vars["id"] = configs.VarRule{Kind: "any", Shorten: true} },
+		"class":       func(p *configs.Template) { p.Class = "promotion" },
+		"phone_limit": func(p *configs.Template) { p.PhoneLimit = new(false) },
+		"tencent":     func(p *configs.Template) { p.Tencent.ID = "1001" },
+		"aliyun_intl": func(p *configs.Template) { p.AliyunIntl.ID = "SMS_1001" },
+	} {
+		s := newSite(t, adopt("notice", meter, "digits"))
+		set(&s.Templates[len(s.Templates)-1])
+		for value, wantDraft := range map[string]bool{"-1": true, "【紧急】": false} {
+			if r := s.find(t, fill(meterText(value), 1)); (r.Groups[0].Draft != nil) != wantDraft {
+				t.Errorf("%s, %s: got %s, want a draft = %v", key, value, describe(r), wantDraft)
+			}
 		}
 	}
 }
