@@ -134,6 +134,9 @@ func (o Original) variant(texts []map[string]division, names *rewording) *drafts
 		} else if emoji.MatchString(wording) {
 			d.Note("leaves out an emoji or a symbol: check that the texts keep their meaning")
 		}
+		if template.HasURL(strings.ReplaceAll(shape, hole, "x")) {
+			d.Note("has a link from ${%s} as fixed text: check that no part of it belongs to one customer", name)
+		}
 		return wording
 	})
 	d.Text = replaceVariables(o.Approved, func(name string) string { return emoji.ReplaceAllString(wordings[name], omission) })
@@ -170,8 +173,7 @@ const (
 
 var (
 	emoji         = regexp.MustCompile(emojiForm)
-	marks         = regexp.MustCompile(bracketForm + `|` + emojiForm)
-	marksAndLinks = regexp.MustCompile(marks.String() + `|` + linkForm)
+	marksAndLinks = regexp.MustCompile(bracketForm + `|` + emojiForm + `|` + linkForm)
 	linkParam     = regexp.MustCompile(`^/[[:alnum:]]{1,8}$`)
 )
 
@@ -181,16 +183,17 @@ func divide(value string) (d division, ok bool) {
 	if needsEmoji(value) {
 		return d, false
 	}
-	fixedParts, done := marks, 0
-	if template.HasURL(value) {
-		fixedParts = marksAndLinks
-	}
-	for _, at := range fixedParts.FindAllStringSubmatchIndex(value, -1) {
+	done := 0
+	for _, at := range marksAndLinks.FindAllStringSubmatchIndex(value, -1) {
+		isLink := template.HasURL(value) && template.HasURL(value[at[0]:at[1]])
+		if looksLikeLink := at[2] >= 0; looksLikeLink && !isLink { // such as li@example.com and lisi.pdf
+			continue
+		}
 		if !d.addWords(value[done:at[0]]) {
 			return d, false
 		}
 		done = at[0]
-		if hasParam := len(at) > 2 && at[2] < at[3]; hasParam {
+		if hasParam := at[2] < at[3]; hasParam {
 			if !linkParam.MatchString(value[at[2]-1 : at[3]]) {
 				return d, false
 			}

@@ -90,3 +90,4 @@
 'has the symbols %q, which Alibaba Cloud may refuse: replace them in the text that you file': '含有阿里云可能不接受的符号 %q，请在申请时替换'
 'is for texts in which ${%s} is empty: check that they make sense': '用于 ${%s} 为空的短信，请确认这样的短信仍然通顺'
 'leaves out an emoji or a symbol: check that the texts keep their meaning': '省略了表情或符号，请确认短信的意思不变'
+'has a link from ${%s} as fixed text: check that no part of it belongs to one customer': '把 ${%s} 中的链接写成了固定文字，请确认其中没有某位客户的个人信息'

@@ -49,6 +49,7 @@ func TestOneRefusedValueGetsADraftThatSendsIt(t *testing.T) {
 		{kind: "any", value: "【紧急】漏气", draft: "（${text}）${text2}", arrives: "（紧急）漏气"},
 		{kind: "any", value: "⚠️漏气", draft: "…${text}", arrives: "…漏气"},
 		{kind: "any", value: "欠费 pay.example.com", draft: "${text} pay.example.com"},
+		{kind: "any", value: "example.com 附件lisi.pdf", draft: "example.com ${text}"},
 		{kind: "any", value: "见https://example.com/b/x7Yz，已欠费", draft: "${text}https://example.com/b/${link}，${text2}"},
 	} {
 		s, texts := newSite(t, adopt("notice", meter, tt.kind)), fill(meterText(tt.value), 1)
@@ -141,6 +142,15 @@ func TestNoVariantDisplacesATemplateWithSettings(t *testing.T) {
 			if r := s.find(t, fill(meterText(value), 1)); (r.Groups[0].Draft != nil) != wantDraft {
 				t.Errorf("%s, %s: got %s, want a draft = %v", key, value, describe(r), wantDraft)
 			}
+		}
+	}
+}
+
+func TestAVariantWarnsOfALinkThatItMakesFixedText(t *testing.T) {
+	for value, want := range map[string]bool{"example.com/u/lisi/ab12": true, "【紧急】": false} {
+		d := newSite(t, adopt("notice", meter, "any")).find(t, fill(meterText(value), 1)).Groups[0].Draft
+		if got := fmt.Sprint(check.Draft(d)); strings.Contains(got, "one customer") != want {
+			t.Errorf("%s: findings = %s, want a warning = %v", value, got, want)
 		}
 	}
 }
