@@ -58,16 +58,22 @@ func (r *request) plan(ctx context.Context, numbers []store.Number) (backlogs []
 	if err := r.watchRepeats(ctx, numbers); err != nil {
 		return nil, err
 	}
-	byAccount, copied := map[string]*backlog{}, map[store.Number]bool{}
+	byAccount := map[string]*backlog{}
+	copied, tried := map[store.Number]bool{}, map[smsKey]bool{} // tried has the candidates that are no kept texts
+	isTried := func(key smsKey) bool { return tried[key] }
 	for _, n := range slices.Backward(slices.Sorted(slices.Values(numbers))) {
 		c, err := r.candidate(n)
-		if c != nil && copied[c.draft.Resends] { // It is a kept text, and a newer message stands for it.
+		// A newer candidate can stand for a kept text, even if it is not the text's last try.
+		if c != nil && (copied[c.draft.Resends] || slices.ContainsFunc(c.keys(), isTried)) {
 			r.result.Skipped[skipResent]++
 			continue
 		}
 		if c != nil {
 			copied[c.draft.Resends] = true
 			r.repeats.noteCandidate(c)
+			for _, key := range c.keys() {
+				tried[key] = r.kept[n] == nil
+			}
 		}
 		switch err = cmp.Or(err, ctx.Err()); {
 		case err != nil:

@@ -103,6 +103,26 @@ func TestKeptTextWaitsUntilItMayHaveArrived(t *testing.T) {
 	}
 }
 
+func TestKeptTextAndAnOlderFailedTryGiveOneSMS(t *testing.T) {
+	for _, byClient := range []bool{false, true} {
+		inKept(t, "", func(t *testing.T, r *rig, e *esme) {
+			n := e.accepted(labText)
+			r.putKept("", labTemplate)
+			if byClient {
+				e.accepted(labText)
+			} else {
+				r.wantResend(button, "1 map[] map[]", n)
+			}
+			unselected := e.accepted(labText)
+			pass(time.Second)
+			r.reportFailure(n+1, "110")
+			r.reportFailure(unselected, "101")
+			r.wantResend(button, "1 map[resent:1] map[]", n, n+1)
+			r.wantStates("under_way")
+		})
+	}
+}
+
 func TestDeliveredRepeatCountsWithoutItsTemplate(t *testing.T) {
 	inKept(t, "", func(t *testing.T, r *rig, e *esme) {
 		e.accepted(labText)
