@@ -232,6 +232,20 @@ func TestScheduledRepeatIsCountedOnce(t *testing.T) {
 	}
 }
 
+func TestFailedRepeatDoesNotMergeReminders(t *testing.T) {
+	inKept(t, "", func(t *testing.T, r *rig, e *esme) {
+		first := e.accepted(labText, scheduled(time.Now().Add(time.Hour)))
+		second := e.accepted(labText, scheduled(time.Now().Add(5*time.Hour)))
+		r.putKept("", labTemplate)
+		repeat := e.accepted(labText)
+		pass(time.Second)
+		r.wantStates("under_way under_way")
+		r.reportFailure(repeat, "110")
+		r.wantResend(button, "2 map[] map[]", first, second)
+		r.wantResend(button, "0 map[resent:3] map[]", first, second, repeat)
+	})
+}
+
 // A keptModel plays one text to a few phones, and knows the law without the product's code.
 type keptModel struct {
 	*rig

@@ -159,7 +159,8 @@ func (m *message) repeats(t *message, now time.Time) bool {
 	case m.isCopy && m.sendAt != 0, m.isKept && m.sendAt > now.UnixMilli():
 		return sameSchedule
 	case t.sendAt > now.UnixMilli():
-		return sameSchedule || m.sendAt == 0 && !m.isCopy
+		// A failed message would be the Last of each reminder, and they would share its one copy.
+		return sameSchedule || m.sendAt == 0 && !m.isCopy && (m.isKept || m.mayArrive())
 	}
 	return true
 }

@@ -82,6 +82,13 @@ func (t *tries) add(m *message) {
 	}
 }
 
+// mayArrive reports whether m or one of its copies has not failed.
+func (m *message) mayArrive() bool {
+	var own tries
+	own.add(m)
+	return own.open != nil || own.arrived != nil
+}
+
 // judge calls f for each kept text to a phone.
 func (l *List) judge(a *account, phone string, f func(*Text)) error {
 	now := l.node.Now()
@@ -93,8 +100,7 @@ func (l *List) judge(a *account, phone string, f func(*Text)) error {
 				return err
 			}
 		}
-		var own tries
-		if own.add(m); m.keys == [2]uint64{} && !m.isCopy && cmp.Or(own.open, own.arrived) != nil {
+		if m.keys == [2]uint64{} && !m.isCopy && m.mayArrive() {
 			erased[m.template] = m.number
 		}
 	}
