@@ -48,8 +48,8 @@ type KeptMessage struct {
 	Number store.Number `json:"number"`
 	IsText bool         `json:"is_text"` // false for a copy or a repeat
 	LostAt time.Time    `json:"lost_at,omitzero"`
-	// SentAs is the copy or repeat in the states "under_way" and "done". Result is "delivered" or
-	// "cancelled", if it has ended so.
+	// SentAs is the copy or repeat in the states "under_way" and "done". Result is "delivered",
+	// "dry_run" or "cancelled", if it has ended so.
 	SentAs string `json:"sent_as,omitempty"`
 	Result string `json:"result,omitempty"`
 }

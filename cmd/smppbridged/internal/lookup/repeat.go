@@ -6,6 +6,7 @@ import (
 
 	"smppbridge/bridge/again"
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/configs"
 	"smppbridge/store"
 	"smppbridge/store/journal"
 )
@@ -63,6 +64,9 @@ func (m Messages) Kept(ctx context.Context, a *adminapi.Message) *adminapi.KeptM
 		if last, status, err := store.LookupResult(m.Store, t.Last); err == nil {
 			k.SentAs = last.Shape.Spell(t.Last)
 			k.Result = map[store.Ending]string{store.EndDelivered: "delivered", store.EndDeleted: "cancelled"}[status.Ending]
+			if call, err := m.Store.Attempt(status.Attempt); err == nil && k.Result == "delivered" && call.Route == configs.RouteDryRun {
+				k.Result = "dry_run"
+			}
 		}
 	}
 	return k

@@ -79,6 +79,20 @@ func TestMessagePageFollowsAKeptText(t *testing.T) {
 	})
 }
 
+func TestDryRunOfAKeptTextIsNoDelivery(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		s := StartSystem(t)
+		s.keepUnmatched()
+		c := userAt(t, s.HTTPAddr.String())
+		id := s.Bind("otp", smpp.Transmitter).MustSubmit(keptPhone(0), shippedText(0))
+		addShippedTemplate(c)
+		c.expect(200, `POST /v1/accounts/otp/settings {"settings":{"dry_run":"true"}}`)
+		c.browse(200, keptPage).submit(200, "Send this wording")
+		time.Sleep(15 * time.Second)
+		c.browse(200, "/messages/"+id).shows("no SMS was sent", "!reached your phone")
+	})
+}
+
 func TestKeptTextsAreOneLineOfTheOverview(t *testing.T) {
 	InFakeTime(t, func(t *testing.T) {
 		s := StartSystem(t)
