@@ -234,10 +234,10 @@ func (c *Condition) Quieted(p adminapi.Problem) adminapi.Problem {
 }
 
 // WhileKeeping returns a problem of c for an account with keep_unmatched. Its kept texts count like refused
-// ones, so the sentence must not call them refused.
+// ones, so the sentence must not call them refused. The one about long texts does not.
 func (c *Condition) WhileKeeping(p adminapi.Problem) adminapi.Problem {
 	all, key := wording.Languages(), "kept.problem."+c.Name+"."+p.Severity
-	if all[wording.English].Word(key, "") != "" {
+	if c.Variant != "long" && all[wording.English].Word(key, "") != "" {
 		p.English, p.Chinese = all[wording.English].Text(key, p.Object), all["zh"].Text(key, p.Object)
 	}
 	return p

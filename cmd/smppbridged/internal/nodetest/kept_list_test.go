@@ -104,10 +104,32 @@ func TestKeptTextsAreOneLineOfTheOverview(t *testing.T) {
 		awaitProblem(s, "AccountRefused", "otp")
 		_, problems := s.admin(http.MethodGet, "/v1/problems")
 		wantTexts(t, problems, "SmppbridgeTextsKept", "they were kept or refused")
-		c.browse(200, "/").shows(`class="verdict bad"`, "wait to be sent: 30.", "!kept or refused", "!match no template")
+		c.browse(200, "/").shows(`class="verdict bad"`, "wait to be sent: 30.", "Also: otp: many", "!match no template")
 
 		esme.submit(Phone, fmt.Sprint("另一种验证码", 482913))
 		time.Sleep(15 * time.Second)
 		c.browse(200, "/").shows("wait to be sent: 30.", "Only the client can submit")
+	})
+}
+
+// A long text with a code is neither kept nor refused, so it has no line of its own.
+func TestKeptTextHidesNoLostCodes(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		s := StartSystem(t)
+		s.keepUnmatched()
+		c, esme := userAt(t, s.HTTPAddr.String()), s.Bind("otp", smpp.Transmitter)
+		esme.MustSubmit(keptPhone(90), emergency)
+		for i := range 12 {
+			time.Sleep(time.Second) // The last long text fails first, so the failures are not in a row.
+			esme.MustSubmit(keptPhone(i), markedText)
+			for seq, part := range []string{"另一种验证码", fmt.Sprint(482913 + i)} {
+				esme.MustSubmit(keptPhone(i), part, func(m *smpp.SubmitSM) {
+					m.ESMClass = smpp.ESMClassUDHI
+					m.ShortMessage = string(smpp.Concat{Ref: 9, Total: 2, Seq: byte(seq + 1)}.AppendUDH(nil)) + m.ShortMessage
+				})
+			}
+		}
+		awaitProblem(s, "AccountRefused", "otp")
+		c.browse(200, "/").shows("wait to be sent: 1.", "long texts were accepted but not sent", "never kept")
 	})
 }
