@@ -20,7 +20,7 @@ func TestKeptListShowsCauseAndTexts(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	wantParts(t, out, "3 texts are kept", "2026-01-05 09:00", "wording 000000000c: 3", "no template has", "Next step", `13900000001 "报告\x1b7已出"`)
+	wantParts(t, out, "3 texts are kept", "2026-01-05 09:00", "wording 000000000c-3: 3", "no template has", "Next step", `13900000001 "报告\x1b7已出"`)
 	wantParts(t, (*got)[0], `"unmasked":true`)
 }
 
@@ -38,13 +38,18 @@ func TestKeptDiscardSparesLaterTexts(t *testing.T) {
 	discard := func(input string, args ...string) (string, error) {
 		return runCommand(t, input, append([]string{"kept", "discard", "lab", "--http", node.URL}, args...)...)
 	}
-	_, declined := discard("no\n", "0000000009")
-	_, unknown := discard("yes\n", "0000000008")
-	_, counted := discard("", "0000000009", "--yes", "--dry-run")
+	for _, id := range []string{"0000000009-1", "0000000009"} {
+		if _, err := discard("", id, "--yes"); err == nil {
+			t.Fatalf("the id %s discards an older text that its wording did not have", id)
+		}
+	}
+	_, declined := discard("no\n", "0000000009-2")
+	_, unknown := discard("yes\n", "0000000008-2")
+	_, counted := discard("", "0000000009-2", "--yes", "--dry-run")
 	if !errors.Is(declined, findcmd.ErrNothingChanged) || unknown == nil || counted != nil || len(discards) > 0 {
 		t.Fatalf("errors %v, %v and %v with %d discards, want none of the last two", declined, unknown, counted, len(discards))
 	}
-	out, err := discard("yes\n", "0000000009")
+	out, err := discard("yes\n", "0000000009-2")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -8,6 +8,7 @@ import (
 	"math"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -56,12 +57,13 @@ func say(cmd *cobra.Command, key string, args ...any) error {
 	return err
 }
 
-// printWordings names each wording by the number of its newest text. It quotes the clients' texts.
+// printWordings names each wording by the number of its newest text, and its count. It quotes the clients' texts.
 func printWordings(cmd *cobra.Command, wordings ...adminapi.KeptWording) error {
 	words, table := cli.TerminalLanguage(cmd), cli.NewTable(cmd.OutOrStdout())
 	for _, w := range wordings {
+		id := fmt.Sprintf("%s-%d", slices.Max(w.Numbers), len(w.Numbers))
 		table.Rowf("")
-		table.Rowf("%s", words.Text("kept.line", slices.Max(w.Numbers).String(), len(w.Numbers), cli.TimeCell(w.Oldest),
+		table.Rowf("%s", words.Text("kept.line", id, len(w.Numbers), cli.TimeCell(w.Oldest),
 			words.Text("kept.state."+w.State), words.KeptCause(w.KeptState)))
 		table.Rowf("  %s", words.Text("staff.label", words.KeptStep(w.KeptState)))
 		if w.Mixed {
@@ -114,15 +116,18 @@ the wording, and asks for confirmation.`,
 	return cmd
 }
 
-// findWording returns the wording that an earlier list has named, without its later texts.
+// findWording returns the wording that an earlier list has named, without its later texts. Those can
+// merge two wordings, so it refuses one that has gained older texts.
 func findWording(cmd *cobra.Command, node adminapi.Client, account, id string) (adminapi.KeptWording, error) {
 	list, err := adminapi.ListKept.Call(cmd.Context(), node, adminapi.KeptQuery{Unmasked: true}, nil, account)
 	if err != nil {
 		return adminapi.KeptWording{}, err
 	}
-	newest, _ := store.ParseNumber(id) // No text has the number 0.
+	number, count, _ := strings.Cut(id, "-")
+	newest, _ := store.ParseNumber(number) // No text has the number 0.
+	listed, _ := strconv.Atoi(count)
 	for _, w := range list.Wordings {
-		if at := slices.Index(w.Numbers, newest); at >= 0 {
+		if at := slices.Index(w.Numbers, newest); at >= 0 && at < listed {
 			w.Numbers = w.Numbers[:at+1]
 			return w, nil
 		}
