@@ -204,6 +204,8 @@ func (r *request) copyOfKept(p *policy.Policy, e, last *finalMessage, t *keptlis
 	case reason != "":
 	case e.status.Refused:
 		reason = skipRefused
+	case p.Accounts[e.message.Account].DryRun: // The copy would end the wait, and reach no phone.
+		reason = skipDryRun
 	case t.MaybeRepeated:
 		reason = skipMaybeResent
 	}

@@ -67,6 +67,7 @@ const (
 	skipTooLate      = "too_late"
 	skipForgotten    = "forgotten"
 	skipDiscarded    = "discarded"
+	skipDryRun       = "dry_run"
 	skipNoReceipt    = "no_receipt"
 	skipQueued       = "queued"
 )
@@ -91,6 +92,7 @@ var skipSentences = map[string]string{
 	skipTooLate:      "The client's own validity_period of the kept text is over.",
 	skipForgotten:    "An operator has asked to forget the phone number.",
 	skipDiscarded:    "An admin has discarded the kept text.",
+	skipDryRun:       "The account has dry_run, so the kept text would reach no phone.",
 	skipNoReceipt:    "The client requested no receipt for this result.",
 	skipQueued:       "The receipt still waits in the outbox.",
 }

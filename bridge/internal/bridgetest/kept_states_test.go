@@ -133,6 +133,25 @@ func TestDeliveredRepeatCountsWithoutItsTemplate(t *testing.T) {
 	})
 }
 
+func TestOnlyNamedSignaturesTellRepeatsApart(t *testing.T) {
+	inRig(t, func(t *testing.T, r *rig) {
+		put := func(sign, templates string) {
+			r.putPolicy(strings.NewReplacer("[测试]", "[测试, 新名]", "sign_name: 测试", "sign_name: "+sign, "KEYS", "", "MORE", templates).Replace(keptPolicy))
+			pass(time.Second)
+		}
+		put("测试", "")
+		e := r.bind("lab", smpp.Transmitter)
+		e.accepted(labText, phoneOf(1))
+		e.accepted(labText, phoneOf(2), func(m *smpp.SubmitSM) { m.TLVs = m.TLVs.With(0x1402, "新名") })
+		put("测试", labTemplate)
+		e.delivered(labText, phoneOf(1))
+		e.delivered(labText, phoneOf(2))
+		put("新名", labTemplate)
+		r.Again.Kept = keptlist.New(r.state, r.policy, retention)
+		r.wantStates("done can_be_sent")
+	})
+}
+
 func TestCopyThatDedupeStopsEndsTheWait(t *testing.T) {
 	inKept(t, "", func(t *testing.T, r *rig, e *esme) {
 		r.putKept("dedupe: 1h", labTemplate)

@@ -31,6 +31,7 @@ type message struct {
 	// keys has a hash of the text, and one of the template and its values. An equal SMS has at least one
 	// of them. Either is 0 if it is unknown.
 	keys      [2]uint64
+	sign      string // A kept text has one only if its client has named it.
 	template  string
 	matchedBy *policy.Account // the rules that gave the template, if the state has none
 
@@ -77,9 +78,9 @@ func (l *List) describe(m *message, rules *policy.Account, stored *store.Message
 		m.validUntil = l.clientExpiry(rules, stored)
 	}
 
-	m.keys, m.template = [2]uint64{}, strings.Clone(matched.TemplateCode)
+	m.keys, m.sign, m.template = [2]uint64{}, strings.Clone(stored.SignName), strings.Clone(matched.TemplateCode)
 	if text != "" {
-		m.keys[0] = maphash.Comparable(l.seed, [...]string{chosenSignature(rules, stored, text), text})
+		m.keys[0] = maphash.String(l.seed, text)
 	}
 	if matched.Params != "" {
 		m.keys[1] = maphash.Comparable(l.seed, [...]string{matched.SignName, matched.TemplateCode, matched.Params})
@@ -93,16 +94,6 @@ func Words(rules *policy.Account, m *store.Message) string {
 	}
 	text, _ := policy.DecodeJoined(m.DataCoding, rules.Alphabet, m.Text)
 	return text
-}
-
-// chosenSignature returns the signature of m if the client may have named it beside the text, or "". A
-// kept text has only such a signature, while its repeat has the one that the policy gave it.
-func chosenSignature(rules *policy.Account, m *store.Message, text string) string {
-	mayName := rules.VendorTLVs || m.Origin.Session == 0
-	if !mayName || m.SignName == rules.SignName || strings.Contains(text, m.SignName) {
-		return ""
-	}
-	return m.SignName
 }
 
 func (l *List) hasCode(text string, refusal error) bool {
@@ -156,6 +147,8 @@ func (m *message) repeats(t *message, now time.Time) bool {
 	// A relative schedule moves with its submit.
 	sameSchedule := m.sendAt != 0 && (near(m.sendAt, t.sendAt) || near(m.sendAt-m.submittedAt, t.sendAt-t.submittedAt))
 	switch {
+	case t.sign != "" && m.sign != "" && t.sign != m.sign:
+		return false
 	case m.isCopy && m.sendAt != 0, m.isKept && m.sendAt > now.UnixMilli():
 		return sameSchedule
 	case t.sendAt > now.UnixMilli():

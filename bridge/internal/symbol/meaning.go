@@ -41,7 +41,7 @@ var meanings = func() map[rune]meaning {
 		"☑":          {spelled: "(√)", terse: '√'},
 		"☒":          {spelled: "(×)", terse: '＊'},
 		"✓✔✅":        {spelled: "√", terse: '√'},
-		"╳☓✕✖✗✘❌❎":   {spelled: "×", terse: '×'},
+		"╳☓✕✖✗✘❌❎🚫⛔": {spelled: "×", terse: '×'},
 
 		"➕✚": {spelled: "+", terse: '＋'},
 		"➖":  {spelled: "-", terse: '－'},

@@ -88,8 +88,7 @@ type group struct {
 func groupsOf(texts []*again.KeptText, templates []configs.Template) ([]group, error) {
 	ownWording := map[string]string{}
 	for _, t := range templates {
-		// A template such as "通知：${text}" takes texts of any wording.
-		if isFrame := strings.Count(t.Text, "${") == 1 && strings.HasSuffix(strings.TrimRight(t.Text, "。."), "}"); !isFrame {
+		if strings.Count(t.Text, "${") != 1 { // A template such as "通知：${text}" takes texts of any wording.
 			ownWording[t.Code] = t.Text
 		}
 	}

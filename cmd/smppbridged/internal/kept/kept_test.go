@@ -26,7 +26,7 @@ func TestWordings(t *testing.T) {
 	for i := range rune(maxWordings) {
 		add(1, "", string([]rune{'丰' + 9*i, '丱' + 9*i, '串' + 9*i})+"%.0[1]s")
 	}
-	templates := []configs.Template{{Code: "FRAME", Text: "通知：${text}"}, {Code: "OWN", Text: "${a}的订单${b}已发货"}}
+	templates := []configs.Template{{Code: "FRAME", Text: "通知：${text}，详询客服。"}, {Code: "OWN", Text: "${a}的订单${b}已发货"}}
 	list, err := List(texts, adminapi.KeptQuery{Unmasked: true}, templates, time.Now())
 	if err != nil || len(list.Wordings) != maxWordings+1 {
 		t.Fatalf("%d wordings (%v), want %d and the mixed ones", len(list.Wordings), err, maxWordings)
