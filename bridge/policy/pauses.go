@@ -199,12 +199,13 @@ func (x *Pause) PutItem() (store.PutItem, error) {
 func (c *Current) FollowPauses(ctx context.Context) error {
 	changed, stop := c.node.Store.Watch(store.WatchRegistry)
 	defer stop()
+	last := c.paused.Load() // Another caller of LoadPauses may see a change first.
 	for {
-		last := c.paused.Load()
 		switch now, err := c.LoadPauses(); {
 		case err != nil:
 			c.node.Log.ErrorContext(ctx, "cannot read the pauses", "err", err)
 		case now != last:
+			last = now
 			state.Signal(c.Changed)
 		}
 		select {
