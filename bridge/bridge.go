@@ -214,6 +214,7 @@ func (b *Bridge) usePolicy(p *policy.Policy) {
 	b.sessions.UsePolicy(p)
 	b.quality.PolicyChanged()
 	b.dead.UsePolicy(p.Doc)
+	b.streaks.UsePolicy(p.Doc)
 	b.streaks.Retain(func(account string) bool { return p.Accounts[account] != nil })
 	if b.cfg.Unmatched != nil {
 		b.cfg.Unmatched.UsePolicy(p.Doc)

@@ -33,6 +33,8 @@ type overdueGauge struct {
 	node    *state.Node
 	current *policy.Current
 
+	oldest, paused *prometheus.Desc
+
 	mu      sync.Mutex
 	policy  *policy.Policy         // policy used to compute g.skipped, guarded by mu
 	skipped map[sendQueue]offHours // guarded by mu
@@ -53,14 +55,31 @@ type offHours struct {
 }
 
 func newOverdueGauge(node *state.Node, current *policy.Current) prometheus.Collector {
-	g := &overdueGauge{node: node, current: current}
-	return prometheus.NewGaugeFunc(prometheus.GaugeOpts{
-		Name: "smppbridge_bridge_queue_oldest_seconds",
-		Help: "How long the oldest message has been due to be sent, within its sending hours.",
-	}, g.seconds)
+	return &overdueGauge{
+		node: node, current: current,
+		oldest: prometheus.NewDesc("smppbridge_bridge_queue_oldest_seconds",
+			"How long the oldest message has been due to be sent, within its sending hours.", nil, nil),
+		paused: prometheus.NewDesc("smppbridge_bridge_paused_oldest_seconds",
+			"Like queue_oldest_seconds, if a pause of its account, template or prefix holds that message.", []string{"account"}, nil),
+	}
 }
 
-func (g *overdueGauge) seconds() float64 {
+// Describe implements prometheus.Collector.
+func (g *overdueGauge) Describe(ch chan<- *prometheus.Desc) {
+	ch <- g.oldest
+	ch <- g.paused
+}
+
+// Collect implements prometheus.Collector.
+func (g *overdueGauge) Collect(ch chan<- prometheus.Metric) {
+	oldest, paused := g.ages()
+	ch <- prometheus.MustNewConstMetric(g.oldest, prometheus.GaugeValue, oldest.Seconds())
+	for account, age := range paused {
+		ch <- prometheus.MustNewConstMetric(g.paused, prometheus.GaugeValue, age.Seconds(), account)
+	}
+}
+
+func (g *overdueGauge) ages() (oldest time.Duration, paused map[string]time.Duration) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	before, p := g.skipped, g.current.Load()
@@ -69,36 +88,54 @@ func (g *overdueGauge) seconds() float64 {
 	}
 	g.policy, g.skipped, g.reads = p, make(map[sendQueue]offHours), overdueReads
 	now := g.node.Now()
-	var oldest time.Duration
+	paused = map[string]time.Duration{}
 	for _, lane := range dispatch.Lanes {
 		for _, a := range g.node.Store.DueAccounts(lane) {
 			q := sendQueue{lane, a.Account}
 			if front := before[q]; now.Before(front.until) && front.last.At <= now.UnixMilli() {
 				g.skipped[q] = front
 			}
-			oldest = max(oldest, g.age(q, now))
+			age, first := g.age(q, now)
+			oldest = max(oldest, age)
+			if first != nil && g.isPaused(first) {
+				paused[q.account] = max(paused[q.account], age)
+			}
 		}
 	}
-	return oldest.Seconds()
+	return oldest, paused
+}
+
+// isPaused reports whether a pause of its account, template or prefix holds a real message. The
+// caller must hold g.mu.
+func (g *overdueGauge) isPaused(m *store.Message) bool {
+	pauses, err := g.current.LoadPauses()
+	if err != nil || g.policy == nil {
+		return false
+	}
+	a := g.policy.Accounts[m.Account]
+	if a == nil || a.DryRun {
+		return false
+	}
+	return pauses.Has(policy.PauseAccount, m.Account) || pauses.Has(policy.PauseTemplate, m.TemplateCode) || pauses.PrefixMode(a, m) != ""
 }
 
 // age finds a queue's first message that can be sent at this time of day. It returns how long
-// that message has been due. The caller must hold g.mu.
-func (g *overdueGauge) age(q sendQueue, now time.Time) time.Duration {
+// that message has been due, and the message or nil. The caller must hold g.mu.
+func (g *overdueGauge) age(q sendQueue, now time.Time) (time.Duration, *store.Message) {
 	front := g.skipped[q]
 	for after, limit := front.last, 1; limit > 0; limit = min(256, g.reads) {
 		items, next, err := g.node.Store.DueOf(q.lane, q.account, after, now.UnixMilli(), limit)
 		// An error is not logged here. The dispatcher reads the same queues and logs such
 		// errors.
 		if err != nil || len(items) == 0 {
-			return 0
+			return 0, nil
 		}
 		for i := range items {
 			it := &items[i]
 			hours, age := g.hoursOf(&it.Message), now.Sub(store.FromMillis(it.DueAt))
 			wait := hours.Wait(now)
 			if wait == 0 {
-				return min(age, hours.OpenFor(now))
+				return min(age, hours.OpenFor(now)), &it.Message
 			}
 			if opens := now.Add(wait); front.until.IsZero() || opens.Before(front.until) {
 				front.until = opens
@@ -110,7 +147,7 @@ func (g *overdueGauge) age(q sendQueue, now time.Time) time.Duration {
 		}
 		after, g.reads = next, g.reads-len(items)
 	}
-	return 0
+	return 0, nil
 }
 
 // hoursOf returns the sending hours of a message. A message without a template or route in the

@@ -254,6 +254,8 @@ groups:
           / sum(rate(smppbridge_bridge_submits_total[5m])) > 0.01
           and (sum(smppbridge_bridge_distinct_failures{kind="overload"}) >= 3 or absent(sum(smppbridge_bridge_distinct_failures{kind="overload"})))
           or sum(smppbridge_bridge_recent_failures{kind="overload"}) >= 10
+          or max(sum by (account) (smppbridge_bridge_recent_failures{kind="window"}) >= 3
+            and sum by (account) (smppbridge_bridge_distinct_failures{kind="overload"}) >= 3)
         for: 5m
         labels: {severity: page, follows: api disk cluster}
         annotations:
@@ -475,7 +477,7 @@ groups:
     rules:
       - alert: SmppbridgeMessagesWait
         # A one-time code lives for five minutes.
-        expr: max(smppbridge_bridge_queue_oldest_seconds) > 60
+        expr: max(smppbridge_bridge_queue_oldest_seconds) > 60 or max(smppbridge_bridge_paused_oldest_seconds) > 60
         for: 2m
         labels: {severity: page, follows: api template cluster}
         annotations:
@@ -483,27 +485,17 @@ groups:
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#messages-wait'
 
       - alert: SmppbridgeMessagesFail
-        # A series begins with its first messages, which increase() misses. "unless ... offset" counts them.
-        # Fewer than three failed phones raise no alert: one wrong number of a quiet account is no outage.
+        # The nodes count each result at the time of its call. The metric's help text explains the kinds.
         # SmppbridgeTemplateBlocked covers the errors 031 and 032.
-        # The other omitted errors are the recipients' own; the kind "phone" counts them among the last 12 phones.
-        # The kind "new_message" covers a quiet account's last 100 messages, and "message_row" one with few phones.
         # The last term waits for deliveries.
         expr: >-
-          (sum by (account) (
-            (smppbridge_bridge_results_total{state="failed",error!~"031|032|033|038|039|040|043|10[1-7]"} unless smppbridge_bridge_results_total offset 5m
-              and on (instance) up{job="smppbridge"} offset 5m == 1)
-            or increase(smppbridge_bridge_results_total{state="failed",error!~"031|032|033|038|039|040|043|10[1-7]"}[5m])) >= 3)
-          / sum by (account) (
-            (smppbridge_bridge_results_total{state!="cancelled"} unless smppbridge_bridge_results_total offset 5m
-              and on (instance) up{job="smppbridge"} offset 5m == 1)
-            or increase(smppbridge_bridge_results_total{state!="cancelled"}[5m])) > 0.05
-          unless max by (account) (smppbridge_bridge_distinct_failures{kind="message"}) < 3
-          or max by (account) (smppbridge_bridge_recent_failures{kind="new_message"}) >= 10
+          max by (account) (smppbridge_bridge_recent_failures{kind="new_message"}) >= 10
           or max by (account) (smppbridge_bridge_recent_failures{kind="message_row"}) >= 10
           or max by (account) (smppbridge_bridge_recent_failures{kind="phone"}) >= 10
+          or max by (account) (smppbridge_bridge_recent_failures{kind="lost"}) >= 10
+          or max by (account) (smppbridge_bridge_recent_failures{kind="lost_row"}) >= 10
           or max by (account) (ALERTS{alertname="SmppbridgeMessagesFail",alertstate="firing"})
-            and on (account) smppbridge:open_failure{kind=~"new_message|phone"}
+            and on (account) smppbridge:open_failure{kind=~"new_message|phone|lost"}
         for: 2m
         labels: {severity: page, follows: api}
         annotations:
@@ -619,6 +611,16 @@ groups:
         labels: {severity: page, follows: api cluster}
         annotations:
           summary: Messages are sent and no delivery report comes back.
+          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#no-reports'
+
+      - alert: SmppbridgeReportsMissing
+        expr: >-
+          (sum(smppbridge_bridge_called_phones{report="missing"}) >= 10) / sum(smppbridge_bridge_called_phones) > 0.5
+          unless on () ALERTS{alertname="SmppbridgeNoReports"}
+        for: 5m
+        labels: {severity: warn, follows: api cluster}
+        annotations:
+          summary: '{{ $value | humanizePercentage }} of the phones that were sent to 15 to 45 minutes ago have no delivery report.'
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#no-reports'
 
       - alert: SmppbridgeCallbackSlow

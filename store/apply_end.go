@@ -266,7 +266,7 @@ func (t *txn) deliveryReport(d *DeliveryReport, a *attemptRecord) ReportCode {
 	}
 	t.final(d.Number, &was, end{attempt: a, ending: d.Ending, err: d.Err, code: d.Code, doneAt: d.DoneAt})
 	if o, ok := t.phoneObserver.(fullObserver); ok {
-		o.ObserveReport(a.route)
+		o.ObserveReport(a.route, m.phone, a.id, a.begun, t.at)
 	}
 	t.view.touch(WatchOutcome)
 	return ReportApplied

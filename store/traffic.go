@@ -54,10 +54,12 @@ type PhoneObserver interface {
 
 // A fullObserver is a PhoneObserver with further methods, under the same rules.
 type fullObserver interface {
-	// ObserveUnsent receives the final state of a message that ended before any call.
-	ObserveUnsent(PhoneResult)
-	// ObserveReport receives the route of each delivery report that ends a message.
-	ObserveReport(route string)
+	// ObserveEnd receives the final states of all accounts. calledAt is the start of the last call, or
+	// 0 without one. The text is encoded, and valid only during the call; it is empty if it was erased.
+	// answered is true if the result comes from the provider.
+	ObserveEnd(x PhoneResult, calledAt int64, template string, text []byte, answered bool)
+	// ObserveReport receives each delivery report that ends a message.
+	ObserveReport(route, phone string, call AttemptID, calledAt, at int64)
 }
 
 // ObservePhones registers an observer. It replaces any earlier observer.
@@ -70,24 +72,37 @@ func ObservePhones(s *Store, o PhoneObserver) {
 // observePhone tells the PhoneObserver that a message has reached its final state. It changes
 // nothing in the store.
 func (t *txn) observePhone(raw, account []byte, was *Status, e *end) {
-	if t.phoneObserver == nil || !t.phoneObserver.Wants(account) {
+	if t.phoneObserver == nil {
 		return
+	}
+	var call attemptRecord
+	if was.Attempt != 0 {
+		if !e.isOf(was.Attempt) && t.get(bktAttempts, key8(uint64(was.Attempt))) == nil {
+			// The attempt's record is missing. Stop here, because t.lastAttempt below would fail the
+			// whole transaction.
+			return
+		}
+		call = t.lastAttempt(was, e)
 	}
 	d := decoder{b: raw}
-	d.skipTexts(d.view().flags)
+	v := d.view()
+	d.skipTexts(v.flags)
+	text := raw[v.texts:d.off]
 	d.skipToPhone()
-	x := PhoneResult{Account: string(account), Phone: string(d.octets(maxString)), Ending: e.ending, Err: e.err, AcceptedAt: was.AcceptedAt, At: t.at}
-	if was.Attempt == 0 {
-		if o, ok := t.phoneObserver.(fullObserver); ok {
-			o.ObserveUnsent(x)
+	x := PhoneResult{
+		Account: string(account), Phone: string(d.octets(maxString)), Route: call.route,
+		Ending: e.ending, Err: e.err, AcceptedAt: was.AcceptedAt, At: t.at,
+	}
+	if was.Attempt != 0 && t.phoneObserver.Wants(account) {
+		t.phoneObserver.Observe(x)
+	}
+	if o, ok := t.phoneObserver.(fullObserver); ok {
+		template := call.template
+		if template == "" {
+			d.off = v.texts
+			d.skipToTemplate(v.flags)
+			template = string(d.octets(maxString))
 		}
-		return
+		o.ObserveEnd(x, call.begun, template, text, e.attempt != nil || e.code != "")
 	}
-	if !e.isOf(was.Attempt) && t.get(bktAttempts, key8(uint64(was.Attempt))) == nil {
-		// The attempt's record is missing. Stop here, because t.lastAttempt below would fail the
-		// whole transaction.
-		return
-	}
-	x.Route = t.lastAttempt(was, e).route
-	t.phoneObserver.Observe(x)
 }

@@ -102,7 +102,11 @@ func (m *acceptMetrics) refused(account string, reason refusal.Reason) {
 // refusedFor counts one refused destination for the alerts AccountRefused and SubmitsRefused.
 func (m *acceptMetrics) refusedFor(account string, msg streak.Message, reason refusal.Reason, err error, at time.Time) {
 	if reason.Status == smpp.StatusMsgQFul || reason.Status == smpp.StatusSysErr {
-		m.streaks.RefusedSubmit(account, msg, streak.Overload, at)
+		cause := streak.Overload
+		if reason.Name == refusal.Window.Name {
+			cause = streak.FullWindow
+		}
+		m.streaks.RefusedSubmit(account, msg, cause, at)
 		return
 	}
 	if refusal.IsIntended(reason.Name) || refusal.IsRetried(reason.Name) {

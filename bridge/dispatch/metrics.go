@@ -88,14 +88,17 @@ func (m *dispatchMetrics) happened(route, event string, at time.Time) {
 }
 
 // answered passes an API call to the counts behind the alerts RouteFails and NoReports.
-func (m *dispatchMetrics) answered(c *call, a *provider.Answer, now time.Time) {
+func (m *dispatchMetrics) answered(c *call, id store.AttemptID, a *provider.Answer, now time.Time) {
 	phones := make([]string, len(c.members))
 	for i := range c.members {
 		phones[i] = c.members[i].phone()
 	}
 	counted := *a
 	counted.Outage = a.Outage || c.moves // A spare route must not hide the fault.
-	m.streaks.Called(c.route.Name, phones, &counted, now.Sub(c.planned))
+	m.streaks.Called(c.route.Name, phones[0], &counted)
+	if a.Kind == store.OutcomeAccepted {
+		m.streaks.Sent(c.key.account, c.route.Name, id, phones, now.Sub(c.planned))
+	}
 }
 
 // deferred updates the counter of postponed sends. An API call that hit the route's rate limit

@@ -51,7 +51,7 @@ func (l *leadership) send(ctx context.Context, c *call, a store.BegunAttempt, be
 	}
 	o := l.outcome(c, a.ID, &answer)
 	o.Alone = o.Alone || alone
-	l.metrics.answered(c, &answer, l.node.Steady())
+	l.metrics.answered(c, a.ID, &answer, l.node.Steady())
 	l.metrics.outcome(c.route.Name, o.Kind, len(c.members))
 	l.metrics.happened(c.route.Name, outcomeName(o.Kind), l.node.Now())
 	o.Kind = cmp.Or(remembered, o.Kind)

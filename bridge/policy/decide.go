@@ -129,6 +129,7 @@ func (c *Current) countUnsentLongText(m *store.Message, err error) {
 	switch {
 	case errors.Is(err, ErrNoRoute):
 		c.metrics.unroutable.WithLabelValues(m.TemplateCode).Inc()
+		c.streaks.Unroutable(m.TemplateCode)
 	case !errors.Is(err, ErrUnknownAccount) && planErrCode(err) == errCodeNoTemplate:
 		c.streaks.RefusedLongText(m.Account, m.Phone, m.Text)
 	}

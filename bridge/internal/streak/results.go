@@ -3,183 +3,197 @@ package streak
 import (
 	"cmp"
 	"slices"
-
-	"smppbridge/store"
 )
 
 const (
 	latestMessages = 100
 	latestPhones   = 12
 	prefixDigits   = 3 // These digits usually tell the carrier of a mainland number.
+
+	seriousLosses     = 10 // the limit of the alert MessagesFail
+	ownLossesPerPhone = 5
+	deliveriesAsProof = 50
 )
 
-// The type "results" holds the latest final states of an account's messages.
+// The type "results" holds the final states of an account's messages, by the times of their calls.
+// The order of the reports would mislead: the few failures of a large batch can arrive together, hours
+// after its deliveries.
+//
+// Each result but a delivery is a loss. A failure is a loss that is neither a recipient's error nor
+// an expiry in the bridge. Failures need a stronger proof of their end.
 type results struct {
-	messages, newMessages messageWindow
-	lastFailed            Hash          // the phone of the last failure in newMessages, until it gets a message
-	phones                []phoneResult // in the order of acceptance
-	failed                distinct      // the phones of the failures that count for the share of five minutes
-	row                   []phoneResult // the latest failures that were accepted after deliveredFrom
-	deliveredFrom         int64         // the latest acceptance of a delivered message
+	row           []result // the latest losses that were sent after lastDelivered
+	lastDelivered int64
+	lastLost      int64
+	phones        []result // the last result of each of the latest phones, oldest first
+
+	failures minutes
+	losses   minutes // failures and expiries
+	proof    proof
+
+	// These go by the order of the reports. Only the alert rules of older releases read them.
+	messages window
+	failed   distinct
 }
 
-type messageWindow struct {
-	window
-	expired      bool   // a message has expired since the last counted one
-	failedPrefix string // of the last failed message, until a message with this prefix is delivered
+// A proof collects the deliveries after the last failure. One must be at the carrier that has failed,
+// because a sorted list can have thousands of numbers of another carrier in a row.
+type proof struct {
+	after      int64  // when the last failed message was sent
+	phone      Hash   // of that message, until it gets another one
+	prefix     string // of that phone, until a message with this prefix is delivered
+	deliveries int
 }
 
-type phoneResult struct {
-	acceptedAt int64
-	hash       Hash // of the phone number
-	failed     bool
-}
-
-// An observer feeds the Counts and one more observer, because a store has room for only one.
-type observer struct {
-	counts *Counts
-	other  store.PhoneObserver
-}
-
-// ObserveBeside makes the node's store pass its results to both c and other.
-func (c *Counts) ObserveBeside(other store.PhoneObserver) {
-	store.ObservePhones(c.node.Store, observer{c, other})
-}
-
-// Wants implements store.PhoneObserver.
-func (observer) Wants([]byte) bool { return true }
-
-// Observe implements store.PhoneObserver.
-func (o observer) Observe(x store.PhoneResult) {
-	o.counts.observe(x)
-	if o.other.Wants([]byte(x.Account)) {
-		o.other.Observe(x)
+func (a *account) addResult(r result) {
+	if r.fate == delivered || r.fate == recipientError {
+		a.addPhone(r)
+		a.failures.addOther(r)
+		a.losses.addOther(r)
 	}
-}
-
-// ObserveUnsent receives the final state of a message that ended before any call.
-func (o observer) ObserveUnsent(x store.PhoneResult) {
-	a := o.counts.lock(x.Account)
-	defer a.mu.Unlock()
-	a.addFailed(x, o.counts.Hash(x.Phone))
-}
-
-// ObserveReport receives each report that ends a message.
-func (o observer) ObserveReport(route string) { o.counts.reported(route) }
-
-func (c *Counts) observe(x store.PhoneResult) {
-	a, phone := c.lock(x.Account), c.Hash(x.Phone)
-	defer a.mu.Unlock()
-	a.addFailed(x, phone)
-	a.forgetRefusalsBefore(x.AcceptedAt) // Another node may have accepted the message.
-	switch {
-	case x.Ending == store.EndDelivered:
-		a.addMessage(x, false, phone)
-		a.addPhone(x, false, phone)
-	case x.Ending == store.EndUnknown, x.Ending == store.EndDeleted:
-	case isRecipientError(x.Err):
-		a.addPhone(x, true, phone)
-	case x.Ending == store.EndExpired: // The route has an alert.
-		a.messages.expired, a.newMessages.expired = true, true
-	case isTemplateError(x.Err): // So has the template.
-	default:
-		a.addMessage(x, true, phone)
-	}
-}
-
-// addFailed selects the same failures as the share of the alert MessagesFail.
-func (a *account) addFailed(x store.PhoneResult, phone Hash) {
-	failed := x.Ending != store.EndDelivered && x.Ending != store.EndUnknown && x.Ending != store.EndDeleted
-	if failed && !isRecipientError(x.Err) && !isTemplateError(x.Err) {
-		a.failed.add(phone, x.At)
-	}
-}
-
-func isTemplateError(err string) bool { return err == "031" || err == "032" }
-
-// isRecipientError reports whether a receipt's err is about one phone. The alert MessagesFail has
-// the same list.
-func isRecipientError(err string) bool {
-	switch err {
-	case "033", "038", "039", "040", "043", "101", "102", "103", "104", "105", "106", "107":
-		return true
-	}
-	return false
-}
-
-func (a *account) addMessage(x store.PhoneResult, failed bool, phone Hash) {
-	a.addMessageTo(message, &a.messages, x, failed, 0)
-	a.addToRow(x, failed, phone)
-	// A phone that keeps failing alone must not hold off the success.
-	if failed && phone == a.lastFailed {
+	if r.fate == delivered {
+		a.addDelivery(r)
 		return
 	}
-	if failed {
-		a.lastFailed = phone
-	} else if phone == a.lastFailed {
-		a.lastFailed = 0
+	a.addToRow(r)
+	a.noteLoss(lost, r, r.sentAt >= a.lastDelivered)
+	a.lastLost = max(a.lastLost, r.sentAt)
+	if r.fate == recipientError {
+		return
 	}
-	a.addMessageTo(newMessage, &a.newMessages, x, failed, phone)
-}
-
-// addToRow goes by the order of acceptance, because failures are often reported later than deliveries.
-func (a *account) addToRow(x store.PhoneResult, failed bool, phone Hash) {
-	switch {
-	case !failed:
-		a.deliveredFrom = max(a.deliveredFrom, x.AcceptedAt)
-		a.row = slices.DeleteFunc(a.row, func(p phoneResult) bool { return p.acceptedAt <= x.AcceptedAt })
-	case x.AcceptedAt > a.deliveredFrom:
-		a.row = append(a.row[max(len(a.row)+1-latestMessages, 0):], phoneResult{x.AcceptedAt, phone, true})
-		a.lastFailure[messageRow] = x.At
+	a.failed.add(r.phone, r.endedAt)
+	a.losses.addLoss(r)
+	if r.fate != expired {
+		a.addFailure(r)
 	}
 }
 
-// addMessageTo takes only many deliveries as a success, and one must be at the carrier that has failed.
-// A sorted list can have thousands of numbers of another carrier in a row.
-func (a *account) addMessageTo(k Kind, w *messageWindow, x store.PhoneResult, failed bool, phone Hash) {
-	prefix := x.Phone[:min(len(x.Phone), prefixDigits)]
-	if failed {
-		w.failedPrefix, a.lastFailure[k] = prefix, x.At
-	} else if prefix == w.failedPrefix {
-		w.failedPrefix = ""
+func (a *account) addDelivery(r result) {
+	a.lastDelivered = max(a.lastDelivered, r.sentAt)
+	a.row = slices.DeleteFunc(a.row, func(loss result) bool { return loss.sentAt <= r.sentAt })
+	a.messages.add(false, 0, latestMessages)
+	if r.sentAt > a.lastLost {
+		a.lastSuccess[lost], a.losses.provenAt = r.endedAt, r.sentAt
 	}
-	clean := w.add(failed, phone, latestMessages)
-	outageIsOver := w.expired && len(w.failed) == 0
-	w.expired = false
-	if outageIsOver || clean && w.failedPrefix == "" {
-		w.failed, a.lastSuccess[k] = nil, x.At
+	if a.proof.add(r) {
+		a.lastSuccess[newMessage], a.failures.provenAt = r.endedAt, r.sentAt
+		a.lastSuccess[message], a.messages.failed = r.endedAt, nil
 	}
 }
 
-// addPhone keeps the phones whose messages were accepted last. The order of the results would
-// mislead: the few failures of a large batch can arrive together, hours after its deliveries.
-func (a *account) addPhone(x store.PhoneResult, failed bool, hash Hash) {
-	p := phoneResult{x.AcceptedAt, hash, failed}
-	if i := slices.IndexFunc(a.phones, func(q phoneResult) bool { return q.hash == p.hash }); i >= 0 {
-		if a.phones[i].acceptedAt > p.acceptedAt {
+// add counts a delivery, and reports whether it shows that the failures are over.
+func (p *proof) add(r result) bool {
+	if r.sentAt <= p.after {
+		return false
+	}
+	p.deliveries++
+	if r.phone == p.phone {
+		p.phone = 0
+	}
+	if r.prefix == p.prefix {
+		p.prefix = ""
+	}
+	return p.deliveries >= deliveriesAsProof && p.prefix == ""
+}
+
+func (a *account) addFailure(r result) {
+	a.messages.add(true, 0, latestMessages)
+	a.lastFailure[message] = r.endedAt
+	outageGoesOn := a.failures.addLoss(r)
+	// A phone that keeps failing alone must not hold off the success.
+	if r.phone == a.proof.phone && len(a.row) < seriousLosses {
+		return
+	}
+	needsProof := r.sentAt >= a.proof.after || outageGoesOn
+	if needsProof {
+		a.proof = proof{after: max(a.proof.after, r.sentAt), phone: r.phone, prefix: r.prefix}
+	}
+	a.noteLoss(newMessage, r, needsProof)
+}
+
+// noteLoss keeps a success valid if the loss needs no further proof.
+func (a *account) noteLoss(k Kind, r result, needsProof bool) {
+	a.lastFailure[k] = r.endedAt
+	if needsProof {
+		a.lastSuccess[k] = 0
+	} else if a.lastSuccess[k] != 0 {
+		a.lastSuccess[k] = r.endedAt
+	}
+}
+
+func (r result) isFailure() bool { return r.fate == carrierFailure || r.fate == otherFailure }
+
+func (r result) mayBePhonesFault() bool { return r.fate == recipientError || r.fate == carrierFailure }
+
+func (r result) repeats(earlier result) bool {
+	sameSort := r.mayBePhonesFault() == earlier.mayBePhonesFault()
+	return r.phone == earlier.phone && sameSort && (r.mayBePhonesFault() || r.text == earlier.text)
+}
+
+// addToRow lets a repeat that does not count replace the first loss of its sort.
+func (a *account) addToRow(r result) {
+	if r.sentAt <= a.lastDelivered {
+		return
+	}
+	room := 1
+	if r.mayBePhonesFault() {
+		room = ownLossesPerPhone
+	}
+	for i := range a.row {
+		if a.row[i].phone == r.phone && r.repeats(a.row[i]) {
+			room--
+		}
+	}
+	if room == 0 {
+		first := slices.IndexFunc(a.row, r.repeats)
+		a.row = slices.Delete(a.row, first, first+1)
+	}
+	a.row = append(a.row[max(len(a.row)+1-latestMessages, 0):], r)
+	a.lastFailure[messageRow], a.lastFailure[lostRow] = r.endedAt, r.endedAt
+}
+
+// addPhone keeps the phones that were called last.
+func (a *account) addPhone(r result) {
+	if i := slices.IndexFunc(a.phones, func(p result) bool { return p.phone == r.phone }); i >= 0 {
+		if a.phones[i].sentAt > r.sentAt {
 			return
 		}
 		a.phones = slices.Delete(a.phones, i, i+1)
 	}
-	place, _ := slices.BinarySearchFunc(a.phones, p, func(p, q phoneResult) int {
-		return cmp.Or(cmp.Compare(p.acceptedAt, q.acceptedAt), cmp.Compare(p.hash, q.hash))
+	place, _ := slices.BinarySearchFunc(a.phones, r, func(p, q result) int {
+		return cmp.Or(cmp.Compare(p.sentAt, q.sentAt), cmp.Compare(p.phone, q.phone))
 	})
-	a.phones = slices.Insert(a.phones, place, p)
+	a.phones = slices.Insert(a.phones, place, r)
 	if len(a.phones) > latestPhones {
 		a.phones = slices.Delete(a.phones, 0, 1)
 	}
-	if failed {
-		a.lastFailure[phone] = x.At
-	} else if delivered := len(a.phones) - a.failedPhones(); delivered >= latestPhones/2 {
-		a.lastSuccess[phone] = x.At
+	if r.fate != delivered {
+		a.lastFailure[phone] = r.endedAt
+	} else if reached := len(a.phones) - a.failedPhones(); reached >= latestPhones/2 {
+		a.lastSuccess[phone] = r.endedAt
 	}
 }
 
 func (r *results) failedPhones() (n int) {
-	for _, p := range r.phones {
-		if p.failed {
+	for i := range r.phones {
+		if r.phones[i].fate != delivered {
 			n++
 		}
 	}
 	return n
+}
+
+// countResults returns the counts of the kinds that are about final states.
+func (r *results) countResults(now int64) (counts [kinds]int) {
+	counts[message], counts[newMessage] = len(r.messages.failed), r.failures.judge(now)
+	counts[phone] = r.failedPhones()
+	if phones := r.losses.judge(now); phones > counts[newMessage] {
+		counts[lost] = phones
+	}
+	if slices.ContainsFunc(r.row, result.isFailure) {
+		counts[messageRow] = len(r.row)
+	} else {
+		counts[lostRow] = len(r.row)
+	}
+	return counts
 }

@@ -1,30 +1,18 @@
 package streak
 
 import (
-	"slices"
 	"sync"
-	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
 	"smppbridge/bridge/provider"
-	"smppbridge/configs"
 	"smppbridge/store"
-)
-
-const (
-	reportWithin = 15 * time.Minute
-	// showUnreportedFor begins with the last call. It leaves an alert the time to fire.
-	showUnreportedFor = 2 * reportWithin
 )
 
 // The type "routes" holds the latest calls of this node.
 type routes struct {
-	mu         sync.Mutex // guards all fields
-	failing    map[string]*failedCalls
-	unreported []sentPhone // the first different phones since the last report
-	lastSent   int64
-	lastReport int64
+	mu      sync.Mutex // guards failing
+	failing map[string]*failedCalls
 }
 
 type failedCalls struct {
@@ -34,31 +22,17 @@ type failedCalls struct {
 	last    int64 // time of the last call or query in that row
 }
 
-type sentPhone struct {
-	hash Hash
-	at   int64
-}
-
-// Called counts a call that has taken the given time. One phone stands for all of its messages, so
-// that a lost answer is one failure.
-func (c *Counts) Called(route string, phones []string, answer *provider.Answer, took time.Duration) {
+// Called counts a call. One phone stands for all of its messages, so that a lost answer is one failure.
+func (c *Counts) Called(route, phone string, answer *provider.Answer) {
 	r, now := &c.routes, c.node.Now().UnixMilli()
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if answer.Kind == store.OutcomeRetry || answer.Kind == store.OutcomeUncertain {
-		r.addFailure(route, c.Hash(phones[0]), answer, now)
+		r.addFailure(route, c.Hash(phone), answer, now)
 		return
 	}
 	if calls := r.failing[route]; calls != nil {
 		calls.inARow, calls.queries = 0, 0
-	}
-	overtaken := r.lastReport >= now-took.Milliseconds() // A report can come before the answer.
-	if answer.Kind != store.OutcomeAccepted || route == configs.RouteDryRun || overtaken {
-		return
-	}
-	r.lastSent = now
-	for _, phone := range phones {
-		r.addUnreported(c.Hash(phone), now)
 	}
 }
 
@@ -90,30 +64,14 @@ func (c *Counts) Queried(route string, answered bool) {
 	}
 }
 
-func (r *routes) addUnreported(phone Hash, at int64) {
-	if len(r.unreported) < maxDistinct && !slices.ContainsFunc(r.unreported, func(p sentPhone) bool { return p.hash == phone }) {
-		r.unreported = append(r.unreported, sentPhone{phone, at})
-	}
-}
-
 // StoppedCalling ends the rows of failed calls, because this node will not see the next leader's successes.
 func (c *Counts) StoppedCalling() {
+	c.reports.stopCalling()
 	c.routes.mu.Lock()
 	defer c.routes.mu.Unlock()
 	for _, calls := range c.routes.failing {
 		calls.inARow, calls.queries = 0, 0
 	}
-}
-
-// reported counts a report that has matched a message, on whichever node it arrived.
-func (c *Counts) reported(route string) {
-	if route == configs.RouteDryRun {
-		return
-	}
-	r, now := &c.routes, c.node.Now().UnixMilli()
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	r.unreported, r.lastReport = r.unreported[:0], now
 }
 
 func (c *Counts) routeMetrics() (list []prometheus.Metric) {
@@ -128,11 +86,5 @@ func (c *Counts) routeMetrics() (list []prometheus.Metric) {
 			list = append(list, gauge(c.failedCalls, float64(min(calls.inARow+calls.queries, maxRefusals)), route))
 		}
 	}
-	overdue := 0.0
-	for _, p := range r.unreported {
-		if olderThan(reportWithin, p.at, now) && !olderThan(showUnreportedFor, r.lastSent, now) {
-			overdue++
-		}
-	}
-	return append(list, gauge(c.unreported, overdue))
+	return list
 }

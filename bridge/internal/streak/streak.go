@@ -4,8 +4,12 @@
 //
 //	streak.go    counts refusals in a row, and exports all counts
 //	submits.go   counts refused messages
-//	results.go   counts failed messages and phones
-//	routes.go    counts failed calls, and phones without a report
+//	observe.go   decides what a final state means
+//	results.go   counts lost messages and phones, and proves a recovery
+//	minutes.go   sums the results by the minutes of their calls
+//	templates.go holds the last result of each template
+//	routes.go    counts failed calls
+//	reports.go   counts phones without a report
 //	barred.go    recognises barred addresses that are not an account's client
 //	window.go    holds the failures among the latest attempts
 //	distinct.go  holds the latest different failures
@@ -17,6 +21,7 @@ import (
 	"net/netip"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -35,16 +40,23 @@ const (
 	NewAddress             // those of the kind Login that were barred at an address without an earlier login
 	newSubmit              // like Submit, without the messages that were first refused before that success
 	overload               // like newSubmit, for the cause Overload
-	message                // failures among the latest messages, without the recipients' own errors
-	newMessage             // like message, but each phone counts once
-	messageRow             // such failures since the last delivery, if they have several phones
+	fullWindow             // like overload, only for the account's own window
+	message                // failures among the latest reported messages
+	newMessage             // failed phones in the worst period with a new failure
+	messageRow             // losses since the last delivery, if one is a failure
+	lost                   // like newMessage, if expiries add to it; one delivery is a success
+	lostRow                // losses since the last delivery, if none is a failure
+	send                   // has only successes: the calls that the provider accepts
 	phone                  // recipients' own errors among the latest phones
 	text                   // refused texts among the latest submits
 	longText               // refused texts among the latest joined ones, on the leader
 	kinds
 )
 
-var kindNames = [kinds]string{"submit", "login", "any_login", "new_address", "new_submit", "overload", "message", "new_message", "message_row", "phone", "text", "long_text"}
+var kindNames = [kinds]string{
+	"submit", "login", "any_login", "new_address", "new_submit", "overload", "window",
+	"message", "new_message", "message_row", "lost", "lost_row", "send", "phone", "text", "long_text",
+}
 
 const (
 	maxRefusals = 100 // a count stops here
@@ -63,13 +75,18 @@ type Counts struct {
 	// FailedHandshake counts a failed TLS handshake. Package session sets it, too.
 	FailedHandshake func(operation string, from netip.AddrPort)
 
-	node     *state.Node
-	seed     maphash.Seed
-	accounts sync.Map // maps a system_id to its *account
-	routes   routes
+	node      *state.Node
+	seed      maphash.Seed
+	accounts  sync.Map // maps a system_id to its *account
+	routes    routes
+	reports   reports
+	templates templates
+	policy    atomic.Pointer[policyFacts]
+	started   time.Time
 
 	failures, lastFailure, lastSuccess, distinct *prometheus.Desc
 	failedPhones, failedCalls, unreported        *prometheus.Desc
+	calledPhones, timelyReports, templateEvents  *prometheus.Desc
 }
 
 // An account holds its times in Unix ms.
@@ -94,23 +111,34 @@ func In(reg prometheus.Registerer, node *state.Node) *Counts {
 		FailedHandshake:  func(string, netip.AddrPort) {},
 
 		node: node, seed: maphash.MakeSeed(), routes: routes{failing: map[string]*failedCalls{}},
+		reports: reports{sample: map[int32]map[Hash]phoneEvents{}}, templates: templates{byCode: map[string]templateCalls{}},
+		started: time.Now(),
 		failures: desc("recent_failures", "By kind: this node's refusals since the last success, up to 100 (submit, login, any_login, new_address); "+
 			"refused texts among its last 200 submits (text) and 100 joined texts (long_text); "+
 			"failures among the cluster's last 100 messages (message) and 12 phones (phone). "+
-			"new_submit omits the messages that were first refused before that success, and new_message counts each phone once. "+
-			"message_row has the failed messages that were accepted after the last delivered one, if they have several phones. "+
-			"overload is like new_submit, for ESME_RMSGQFUL and ESME_RSYSERR. Absent after a day without a failure, overload after 10 minutes."),
+			"new_submit omits the messages that were first refused before that success. "+
+			"new_message has the failed phones of one minute's calls, widened backwards to 100 results, if they are over 5%, for 5 minutes after a failure. "+
+			"lost is the same, if expiries in the bridge add to it. message_row has the lost messages that were sent after the last delivered one; "+
+			"lost_row replaces it if all are such expiries or recipients' errors. "+
+			"overload is like new_submit, for ESME_RMSGQFUL and ESME_RSYSERR, and window for the account's window. "+
+			"Absent after a day without a failure, overload and window after 10 minutes."),
 		lastFailure: desc("last_failure_timestamp_seconds", "Time of the latest of the recent failures."),
-		lastSuccess: desc("last_success_timestamp_seconds", "Time of the latest success that ends recent failures. Absent after an hour."),
+		lastSuccess: desc("last_success_timestamp_seconds", "Time of the latest success that ends recent failures, or of an accepted call (send). Absent after an hour."),
 		distinct: desc("distinct_failures", "Different failures of the last 5 minutes, up to 100: pairs of phone and text that this node refused "+
 			"(invalid, overload), and the cluster's failed phones without the recipients' own errors (message). Absent after 15 minutes."),
 		failedPhones: labelled("route_failed_phones", "Different phones in this node's retried or uncertain calls of the last 5 minutes, "+
 			"up to 100. A call has one phone. Absent after 15 minutes.", "route"),
 		failedCalls: labelled("route_failed_calls", "Throttled calls, calls whose messages the route gave up, and calls without a usable answer since the last one that the API accepted or rejected, "+
 			"and the status queries without an answer since then, up to 100. Absent after 10 minutes. Leader only.", "route"),
-		unreported: labelled("unreported_phones", "Different phones that this node sent to over 15 minutes ago, with no report for any message since, "+
+		unreported: labelled("unreported_phones", "Different phones that this node sent to over 15 minutes ago, with no report for that call or a later one, "+
 			"up to 100. It is 0 after 30 minutes without a call."),
+		calledPhones: labelled("called_phones", "Different phones that this node sent to 15 to 45 minutes ago, up to 200 of each minute, "+
+			"by their report (missing, received).", "report"),
+		timelyReports: labelled("timely_reports_total", "The cluster's reports that came within 15 minutes of their call, or for this leader's last call."),
+		templateEvents: labelled("template_event_timestamp_seconds", "Time at which the template's last refused message was sent, "+
+			"and its last delivered one if that was later. Absent after a day without either.", "template", "event"),
 	}
+	c.policy.Store(new(policyFacts))
 	if reg == nil {
 		return c
 	}
@@ -179,7 +207,10 @@ func (c *Counts) Retain(exists func(name string) bool) {
 
 // Describe implements prometheus.Collector.
 func (c *Counts) Describe(ch chan<- *prometheus.Desc) {
-	for _, d := range []*prometheus.Desc{c.failures, c.lastFailure, c.lastSuccess, c.distinct, c.failedPhones, c.failedCalls, c.unreported} {
+	for _, d := range []*prometheus.Desc{
+		c.failures, c.lastFailure, c.lastSuccess, c.distinct, c.failedPhones, c.failedCalls,
+		c.unreported, c.calledPhones, c.timelyReports, c.templateEvents,
+	} {
 		ch <- d
 	}
 }
@@ -191,7 +222,7 @@ func (c *Counts) Collect(ch chan<- prometheus.Metric) {
 			ch <- m
 		}
 	}
-	for _, m := range c.routeMetrics() {
+	for _, m := range slices.Concat(c.routeMetrics(), c.reportMetrics(), c.templateMetrics()) {
 		ch <- m
 	}
 }
@@ -208,25 +239,29 @@ func (c *Counts) metricsOf(name string) (list []prometheus.Metric) {
 		a.barred.endRows(now.UnixMilli())
 		a.refusals[Login], a.refusals[NewAddress] = nil, nil
 	}
-	counts := [kinds]int{message: len(a.messages.failed), newMessage: len(a.newMessages.failed), phone: a.failedPhones(), longText: len(a.longTexts.failed)}
+	counts := a.countResults(now.UnixMilli())
+	counts[longText] = len(a.longTexts.failed)
 	if a.texts.runs() >= runsAsEvidence {
 		counts[text] = len(a.texts.failed)
-	}
-	if slices.ContainsFunc(a.row, func(p phoneResult) bool { return p.hash != a.row[0].hash }) {
-		counts[messageRow] = len(a.row)
 	}
 	for k, times := range a.refusals {
 		counts[k] = len(times)
 	}
-	if olderThan(showRowFor, a.lastFailure[overload], now.UnixMilli()) {
-		counts[overload] = 0
+	for _, k := range [...]Kind{overload, fullWindow} {
+		if olderThan(showRowFor, a.lastFailure[k], now.UnixMilli()) {
+			counts[k] = 0
+		}
 	}
 	for k, count := range counts {
 		add := func(d *prometheus.Desc, value float64) {
 			list = append(list, gauge(d, value, name, kindNames[k]))
 		}
-		if count > 0 && now.Sub(time.UnixMilli(a.lastFailure[k])) < showFailuresFor {
+		recent := now.Sub(time.UnixMilli(a.lastFailure[k])) < showFailuresFor
+		if recent && count > 0 {
 			add(c.failures, float64(count))
+		}
+		unproved := (Kind(k) == newMessage || Kind(k) == lost) && a.lastSuccess[k] == 0
+		if recent && (count > 0 || unproved) {
 			add(c.lastFailure, float64(a.lastFailure[k])/1000)
 		}
 		if now.Sub(time.UnixMilli(a.lastSuccess[k])) < showSuccessFor {

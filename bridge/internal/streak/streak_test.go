@@ -22,12 +22,12 @@ func TestCounts(t *testing.T) {
 		{"refused refused accepted refused", "submit=1"},
 		{times("refused ", 101), "submit=100"},
 		{"refused delivered", ""}, // through another node
-		{"refused late", "phone=1 submit=1"},
+		{"refused late-off", "phone=1 submit=1"},
 		{"refused day", ""},
 		{"refused day refused", "submit=2"},
 		{times("off ", 20), "phone=12"},
-		{times("same ", 20), "phone=1"},
-		{times("delivered ", 12) + times("late ", 20), ""},
+		{times("same-off ", 20), "phone=1"},
+		{times("delivered ", 12) + times("late-off ", 20), ""},
 		{"expired unknown template", ""},
 		{"blocked " + times("delivered ", 49), "message=1"},
 		{"blocked " + times("delivered ", 50), ""},
@@ -77,14 +77,7 @@ func TestRepeats(t *testing.T) {
 		{times("same-blocked delivered ", 10), "failures .*message$", "message=1 message=10 new_message=1"},
 		{times("same-blocked other-blocked ", 100) + "blocked", "failures new_message", "new_message=3"},
 		{"blocked " + times("same-blocked other-blocked ", 100), "failures new_message", "new_message=3"},
-		{"blocked " + times("same-blocked delivered ", 50), "failures new_message", ""},
-		{"same-blocked same-delivered " + times("delivered ", 49) + "same-blocked", "failures new_message", "new_message=1"},
-		{times("same-blocked ", 10), "message_row", ""},
-		{times("same-blocked other-blocked ", 60), "failures message_row", "message_row=100"},
-		{"blocked blocked delivered same-blocked other-blocked", "failures message_row", "message_row=2"},
-		{"delivered late-blocked late-blocked", "message_row", ""},
-		{"blocked blocked late-delivered", "failures message_row", "message_row=2"},
-		{"expired unsent off unknown template delivered", "distinct", "message=2"},
+		{"expired unsent off unknown template delivered", "distinct", "message=1"},
 	} {
 		expect(t, test.history, test.series, test.want)
 	}
@@ -111,7 +104,14 @@ func TestRoutes(t *testing.T) {
 		{"sent-batch 5m 5m 5m", "unreported", "=2"},
 		{"sent 5m 5m 5m report", "unreported", "=0"},
 		{"sent dry-sent dry-report rejected 5m 5m 5m", "unreported", "=1"},
-		{"report overtaken 5m 5m 5m", "unreported", "=0"},
+		{"sent mark sent 5m 5m 5m late-report", "unreported|timely", "=0 =1"},
+		{"sent mark 5m 5m 5m late-report", "unreported|timely", "=1 =0"},
+		{"sent mark election 5m 5m 5m late-report", "timely", "=0"},
+		{"sent mark sent late-report", "timely", "=1"},
+		{"sent 5m 5m", "called", "missing=0 received=0"},
+		{"same-sent same-sent sent overtaken 5m 5m 5m 5m", "called", "missing=2 received=1"},
+		{"sent " + times("5m ", 10), "called", "missing=0 received=0"},
+		{"overtaken 5m 5m 5m", "unreported", "=0"},
 		{"sent day", "unreported", "=0"},
 		{"sent day sent", "unreported", "=1"},
 	} {
@@ -124,9 +124,14 @@ func expect(t *testing.T, history, pattern, want string) {
 	synctest.Test(t, func(t *testing.T) {
 		reg := prometheus.NewPedanticRegistry()
 		c := In(reg, statetest.NewNode(t))
+		c.UsePolicy(testPolicy(false))
+		mark := time.Now().UnixMilli()
 		for i, event := range strings.Fields(history) {
 			time.Sleep(time.Second)
-			play(c, event, fmt.Sprint("139", i))
+			if event == "mark" {
+				mark = time.Now().UnixMilli() - 1000
+			}
+			play(c, event, fmt.Sprint("139", i), mark)
 		}
 		families, err := reg.Gather()
 		var got []string
@@ -134,10 +139,15 @@ func expect(t *testing.T, history, pattern, want string) {
 			for _, m := range f.GetMetric() {
 				label := ""
 				for _, l := range m.GetLabel() {
-					label = l.GetValue()
+					if l.GetValue() != "T" { // the only template
+						label = l.GetValue()
+					}
 				}
 				if regexp.MustCompile(pattern).MatchString(strings.TrimPrefix(f.GetName(), "smppbridge_bridge_") + " " + label) {
-					got = append(got, fmt.Sprint(label, "=", m.GetGauge().GetValue()))
+					if !strings.Contains(f.GetName(), "timestamp") {
+						label += fmt.Sprint("=", m.GetGauge().GetValue()+m.GetCounter().GetValue())
+					}
+					got = append(got, label)
 				}
 			}
 		}
@@ -147,10 +157,35 @@ func expect(t *testing.T, history, pattern, want string) {
 	})
 }
 
-func play(c *Counts, event, phone string) {
-	now := time.Now().UnixMilli()
-	result := func(phone string, acceptedAt int64, ending store.Ending, err string) {
-		c.observe(store.PhoneResult{Account: "a", Phone: phone, Ending: ending, Err: err, AcceptedAt: acceptedAt, At: now})
+func testPolicy(dryRun bool) *configs.Policy {
+	return &configs.Policy{
+		Accounts:  []configs.Account{{SystemID: "a", DryRun: dryRun}},
+		Templates: []configs.Template{{Code: "T"}},
+		Routes:    []configs.Route{{Name: "centre", Kind: configs.KindSMPP}},
+	}
+}
+
+// play plays one event. The call of a "late-" event was at the mark, and that of an "old-" one before the start.
+func play(c *Counts, event, phone string, mark int64) {
+	now, route, text := time.Now().UnixMilli(), "r", phone
+	calledAt := now
+	if rest, ok := strings.CutPrefix(event, "late-"); ok {
+		event, calledAt = rest, mark
+	}
+	if rest, ok := strings.CutPrefix(event, "old-"); ok {
+		event, calledAt = rest, mark-1000
+	}
+	if rest, ok := strings.CutPrefix(event, "dry-"); ok {
+		event, route = rest, configs.RouteDryRun
+	}
+	ended := func(route string, ending store.Ending, err string) store.PhoneResult {
+		return store.PhoneResult{Account: "a", Phone: phone, Route: route, Ending: ending, Err: err, AcceptedAt: calledAt, At: now}
+	}
+	result := func(ending store.Ending, err string) {
+		c.ObserveEnd(ended(route, ending, err), calledAt, "T", []byte(text), true)
+	}
+	unsent := func(ending store.Ending, err string) {
+		c.ObserveEnd(ended("", ending, err), 0, "T", []byte(text), false)
 	}
 	if rest, ok := strings.CutPrefix(event, "same-"); ok {
 		event, phone = rest, "139"
@@ -158,7 +193,13 @@ func play(c *Counts, event, phone string) {
 	refuse := func(phone, text string, cause Cause) {
 		c.RefusedSubmit("a", Message{phone, c.Hash(text)}, cause, time.Now())
 	}
-	call := func(answer provider.Answer, phones ...string) { c.Called("r", append(phones, phone), &answer, 0) }
+	id := store.AttemptID(calledAt)
+	call := func(answer provider.Answer, phones ...string) {
+		c.Called(route, phone, &answer)
+		if answer.Kind == store.OutcomeAccepted {
+			c.Sent("a", route, id, append(phones, phone), 0)
+		}
+	}
 	accepted := provider.Answer{Kind: store.OutcomeAccepted}
 	switch event {
 	case "refused":
@@ -182,9 +223,8 @@ func play(c *Counts, event, phone string) {
 	case "sent-batch":
 		call(accepted, "138")
 	case "overtaken":
-		c.Called("r", []string{phone}, &accepted, 2*time.Second)
-	case "dry-sent":
-		c.Called(configs.RouteDryRun, []string{phone}, &accepted, 0)
+		c.ObserveReport(route, phone, id, now, now)
+		call(accepted)
 	case "rejected":
 		call(provider.Answer{Kind: store.OutcomeRejected})
 	case "down":
@@ -198,13 +238,10 @@ func play(c *Counts, event, phone string) {
 	case "election":
 		c.StoppedCalling()
 	case "report":
-		observer{counts: c}.ObserveReport("r")
-	case "dry-report":
-		observer{counts: c}.ObserveReport(configs.RouteDryRun)
-	case "unsent":
-		observer{counts: c}.ObserveUnsent(store.PhoneResult{Account: "a", Phone: phone, Ending: store.EndExpired, Err: "045", At: now})
+		c.ObserveReport(route, phone, id, calledAt, now)
 	case "other-blocked":
-		result("139x", now, store.EndRejected, "111")
+		phone = "139x"
+		result(store.EndRejected, "111")
 	case "5m":
 		time.Sleep(5 * time.Minute)
 	case "long":
@@ -214,44 +251,50 @@ func play(c *Counts, event, phone string) {
 	case "50-long":
 		c.DeliveredLongTexts("a", 50)
 	case "other-carrier":
-		result("189", now, store.EndDelivered, "000")
+		phone = "189"
+		result(store.EndDelivered, "000")
 	case "day":
 		time.Sleep(24 * time.Hour)
 	case "removed":
 		c.Retain(func(string) bool { return false })
-	case "delivered":
-		result(phone, now, store.EndDelivered, "000")
-	case "off":
-		result(phone, now, store.EndUndeliverable, "101")
-	case "same":
-		result("same", now, store.EndUndeliverable, "101")
-	case "late":
-		result(phone, 1, store.EndUndeliverable, "101")
-	case "blocked":
-		result(phone, now, store.EndRejected, "111")
-	case "late-blocked":
-		result(phone, 1, store.EndRejected, "111")
-	case "late-delivered":
-		result(phone, 1, store.EndDelivered, "000")
+	case "account":
+		c.UsePolicy(testPolicy(true))
+	case "scrape":
+		c.metricsOf("a")
 	case "query", "lost-query":
 		c.Queried("r", event == "query")
+	case "delivered":
+		result(store.EndDelivered, "000")
+	case "off":
+		result(store.EndUndeliverable, "101")
+	case "blocked":
+		result(store.EndRejected, "111")
+	case "raw":
+		result(store.EndExpired, "117")
+	case "centre":
+		route = event
+		result(store.EndUndeliverable, "001")
+	case "retried":
+		text = "same"
+		result(store.EndRejected, "037")
 	case "template":
-		result(phone, now, store.EndRejected, "032")
-	case "expired":
-		result(phone, now, store.EndExpired, "045")
+		result(store.EndRejected, "032")
+	case "unroutable":
+		c.Unroutable("T")
+		c.Unroutable("not in the policy")
 	case "unknown":
-		result(phone, now, store.EndUnknown, "099")
-	}
-}
-
-func TestOneDeliveryEndsOnlyAnOutage(t *testing.T) {
-	for history, want := range map[string]bool{"expired delivered": true, "delivered": false, "blocked expired delivered": false} {
-		c := In(nil, statetest.NewNode(t))
-		for event := range strings.FieldsSeq(history) {
-			play(c, event, "139")
-		}
-		if got := c.lock("a").lastSuccess[message] > 0; got != want {
-			t.Errorf("after %q: success = %v, want %v", history, got, want)
-		}
+		result(store.EndUnknown, "099")
+	case "expired":
+		c.ObserveEnd(ended(route, store.EndExpired, "045"), calledAt, "T", nil, false)
+	case "unsent":
+		unsent(store.EndExpired, "117")
+	case "hours":
+		unsent(store.EndRejected, "095")
+	case "limit":
+		unsent(store.EndRejected, "040")
+	case "cancelled":
+		unsent(store.EndDeleted, "000")
+	case "opted-out":
+		unsent(store.EndRejected, "107")
 	}
 }

@@ -28,10 +28,11 @@ type Cause int
 
 // These are the causes.
 const (
-	Invalid   Cause = iota // the text, a field or the number is wrong
-	Unmatched              // like Invalid, for a text that matches no template
-	Barred                 // the quota is used up, or the template is withdrawn
-	Overload               // the bridge is full, or cannot store the message
+	Invalid    Cause = iota // the text, a field or the number is wrong
+	Unmatched               // like Invalid, for a text that matches no template
+	Barred                  // the quota is used up, or the template is withdrawn
+	Overload                // the bridge is full, or cannot store the message
+	FullWindow              // like Overload, for the account's own window
 )
 
 // The type "submits" holds an account's latest refused messages.
@@ -53,7 +54,7 @@ func (c *Counts) hashOf(m Message) Hash {
 func (c *Counts) AcceptedSubmit(name string, m Message) {
 	a, now := c.lock(name), c.node.Now().UnixMilli()
 	defer a.mu.Unlock()
-	for _, k := range [...]Kind{Submit, newSubmit, overload} {
+	for _, k := range [...]Kind{Submit, newSubmit, overload, fullWindow} {
 		a.refusals[k] = nil
 	}
 	a.lastSuccess[Submit], a.lastSuccess[newSubmit], a.acceptedAt = now, now, now
@@ -70,10 +71,13 @@ func (c *Counts) RefusedSubmit(name string, m Message, cause Cause, at time.Time
 	a := c.lock(name)
 	defer a.mu.Unlock()
 	isNew := a.refused.add(hash, ms) >= a.acceptedAt
-	if cause == Overload {
+	if cause == Overload || cause == FullWindow {
 		a.overload.add(hash, ms)
 		if isNew {
 			a.refuse(overload, ms)
+		}
+		if isNew && cause == FullWindow {
+			a.refuse(fullWindow, ms)
 		}
 		return
 	}

@@ -51,7 +51,7 @@ func TestEachConditionHasItsWords(t *testing.T) {
 }
 
 // Other tests compare these lists with a running node.
-func TestProofsReadKnownMetrics(t *testing.T) {
+func TestConditionsReadKnownMetricsAndKinds(t *testing.T) {
 	var known []string
 	for _, name := range []string{"metrics.txt", "metrics_of_policies.txt"} {
 		text, err := os.ReadFile("../../../configs/testdata/" + name)
@@ -60,13 +60,49 @@ func TestProofsReadKnownMetrics(t *testing.T) {
 		}
 		known = append(known, strings.Fields(string(text))...)
 	}
-	for _, a := range All() {
-		for _, c := range a.Conditions {
-			for _, w := range c.Witnesses() {
-				if !slices.Contains(known, "smppbridge_"+w.Value.Metric) {
-					t.Errorf("%s reads the unknown metric %s", w.ID(), w.Value.Metric)
+	source, err := os.ReadFile("../../../bridge/internal/streak/streak.go")
+	if err != nil {
+		t.Fatal(err)
+	}
+	kinds := string(regexp.MustCompile(`kindNames = [^}]*`).Find(source))
+	kindsOf := map[string]string{
+		"bridge_recent_failures":                kinds,
+		"bridge_last_failure_timestamp_seconds": kinds,
+		"bridge_last_success_timestamp_seconds": kinds,
+		"bridge_distinct_failures":              string(regexp.MustCompile(`map\[string\]distinct[^}]*`).Find(source)),
+	}
+	for _, c := range conditionsAndWitnesses() {
+		for _, m := range []Measure{c.Value, c.Base, c.Different} {
+			if m.Metric != "" && !slices.Contains(known, "smppbridge_"+m.Metric) {
+				t.Errorf("%s reads the unknown metric %s", c.ID(), m.Metric)
+			}
+			for _, f := range m.Filters {
+				if names, ok := kindsOf[m.Metric]; ok && !strings.Contains(names, `"`+f.Pattern+`"`) {
+					t.Errorf("%s reads the unknown kind %s", c.ID(), f.Pattern)
 				}
 			}
+		}
+	}
+}
+
+func conditionsAndWitnesses() (list []*Condition) {
+	for _, a := range All() {
+		for _, c := range a.Conditions {
+			list = append(append(list, c), c.Witnesses()...)
+		}
+	}
+	return list
+}
+
+func TestSilenceMeetsNoProof(t *testing.T) {
+	// Only a successful attempt sets these gauges to 0. They are absent before.
+	setBySuccess := []string{"bridge_route_refused", "bridge_ton_ambiguous", "journal_template_latest_drop_ratio"}
+	for _, c := range conditionsAndWitnesses() {
+		if over := c.Over; over != nil && over.Holds(0, 0) && !slices.Contains(setBySuccess, over.Value.Metric) {
+			t.Errorf("%s ends when nothing happens", c.ID())
+		}
+		if s := c.Streak; s != nil && !strings.HasSuffix(s.LastSuccess.Value.Metric, "_timestamp_seconds") {
+			t.Errorf("the proof of %s is not the time of a success", c.ID())
 		}
 	}
 }
@@ -97,6 +133,9 @@ func TestBothConditionsHaveTheSameTerms(t *testing.T) {
 
 // termsOf returns the limits, metrics, windows and labels of a condition, as PromQL spells them.
 func termsOf(c *Condition) []string {
+	if c.Retired {
+		return nil
+	}
 	limit, special := map[float64]string{
 		0: "", 1: "", 0.15: "> 15", 90: "> 0.1", 6 * 3600: "> 6 * 3600", 256 << 20: "< 256 * 1024 * 1024", 5 << 30: "< 5 * 1024 * 1024 * 1024",
 		14 * 86400: "< 14 * 86400", 10 << 30: "> 10 * 1024 * 1024 * 1024",

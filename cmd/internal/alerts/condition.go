@@ -13,7 +13,8 @@ import (
 
 // A Condition is one way in which a node finds a problem. It is read-only.
 type Condition struct {
-	*Alert // is set by the catalogue
+	*Alert        // is set by the catalogue
+	id     string // likewise
 
 	// Variant distinguishes the conditions of one alert. It is part of the id, so it never changes.
 	Variant string
@@ -26,6 +27,8 @@ type Condition struct {
 	Separate bool
 	// Explained is true if even a warning of the alert's cause explains this problem.
 	Explained bool
+	// Retired is true if only older releases measure the condition. Their readings and stored problems count.
+	Retired bool
 
 	// Value is empty if code finds the problem. Base is optional.
 	Value, Base Measure
@@ -65,6 +68,7 @@ const EnoughDifferent = 10
 // attach makes c a condition of a.
 func (c *Condition) attach(a *Alert) {
 	c.Alert, c.About = a, cmp.Or(c.About, a.About)
+	c.id = a.Name + "/" + c.Variant
 	c.Ends, c.Streak = cmp.Or(c.Ends, a.Ends), cmp.Or(c.Streak, a.Streak)
 	if c.Partly != nil {
 		c.Partly.attach(&Alert{Name: a.Name, About: a.About, Effect: a.Effect})
@@ -81,7 +85,7 @@ func witness(name, about string, c Condition) *Condition {
 }
 
 // ID returns the name under which members exchange the condition's readings, and store its problems.
-func (c *Condition) ID() string { return c.Name + "/" + c.Variant }
+func (c *Condition) ID() string { return c.id }
 
 // Lasts reports whether the problem outlasts its condition, and also restarts and elections. It ends
 // with its proof, or lapses a day after its last failure.

@@ -13,7 +13,7 @@ var reportAlerts = []*Alert{{
 	Page: "/routes", Figure: Unfinished,
 	Conditions: []*Condition{{
 		Value: gauge("bridge_unreported_phones"), AtLeast: 10,
-		Over: reportMatches,
+		Over: timelyReport,
 	}},
 	Prometheus: Rule{
 		Note: "The second term covers a leader of an older release, which counts no phones.",
@@ -22,6 +22,21 @@ var reportAlerts = []*Alert{{
 			or sum(rate(smppbridge_bridge_outcomes_total{outcome="accepted"}[15m]) unless on (instance) smppbridge_bridge_unreported_phones) > 0.1
 			and on () sum(rate(smppbridge_bridge_reports_total[15m])) == 0`,
 		Summary: "Messages are sent and no delivery report comes back.",
+		Follows: "api cluster",
+	},
+}, {
+	Name: "ReportsMissing", About: adminapi.KindCluster, Wait: 5 * time.Minute,
+	Cause: "NoReports", Section: "no-reports",
+	Page: "/routes", Figure: Unfinished,
+	Conditions: []*Condition{{
+		Value: calledPhones(with("report", "missing")),
+		Base:  calledPhones(), Test: ShareAbove, Limit: 0.5, AtLeast: 10,
+	}},
+	Prometheus: Rule{
+		Expr: `
+			(sum(smppbridge_bridge_called_phones{report="missing"}) >= 10) / sum(smppbridge_bridge_called_phones) > 0.5
+			unless on () ALERTS{alertname="SmppbridgeNoReports"}`,
+		Summary: "{{ $value | humanizePercentage }} of the phones that were sent to 15 to 45 minutes ago have no delivery report.",
 		Follows: "api cluster",
 	},
 }, {
@@ -139,6 +154,9 @@ var reportAlerts = []*Alert{{
 	},
 }}
 
-var reportMatches = witness("ReportMatches", adminapi.KindCluster, Condition{
-	Value: increase("bridge_reports_total", 5, with("result", "applied")),
-})
+var timelyReport = witness("TimelyReport", adminapi.KindCluster, Condition{Value: increase("bridge_timely_reports_total", 5)})
+
+// calledPhones adds up the nodes, because each knows only its own calls.
+func calledPhones(filters ...Filter) Measure {
+	return Measure{Metric: "bridge_called_phones", Filters: filters, Partial: true}
+}

@@ -26,13 +26,21 @@ var submitAlerts = []*Alert{{
 	}, {
 		Variant: "row",
 		Value:   recentRefusals("overload"), AtLeast: 10,
+	}, {
+		Variant: "window", Label: adminapi.KindAccount,
+		Value: recentRefusals("window"), Different: distinctFailures("overload"), AtLeast: 3, Streak: fullWindows,
+	}, {
+		Variant: "window_row", Label: adminapi.KindAccount,
+		Value: recentRefusals("window"), AtLeast: 10, Streak: fullWindows, Words: "SubmitsRefused.window",
 	}},
 	Prometheus: Rule{
 		Expr: `
 			sum(rate(smppbridge_bridge_submits_total{status=~"ESME_RSYSERR|ESME_RMSGQFUL"}[5m]))
 			/ sum(rate(smppbridge_bridge_submits_total[5m])) > 0.01
 			and (sum(smppbridge_bridge_distinct_failures{kind="overload"}) >= 3 or absent(sum(smppbridge_bridge_distinct_failures{kind="overload"})))
-			or sum(smppbridge_bridge_recent_failures{kind="overload"}) >= 10`,
+			or sum(smppbridge_bridge_recent_failures{kind="overload"}) >= 10
+			or max(sum by (account) (smppbridge_bridge_recent_failures{kind="window"}) >= 3
+			  and sum by (account) (smppbridge_bridge_distinct_failures{kind="overload"}) >= 3)`,
 		Summary: "Many submit_sm are refused because the bridge is full or cannot commit.",
 		Follows: "api disk cluster",
 	},
@@ -119,6 +127,9 @@ var overloads = &Streak{
 	witness("LastOverload", adminapi.KindCluster, Condition{Value: latest("bridge_last_failure_timestamp_seconds", with("kind", "overload"))}),
 	witness("LastSubmit", adminapi.KindCluster, Condition{Value: latest("bridge_last_success_timestamp_seconds", with("kind", "submit"))}),
 }
+
+// fullWindows takes only a submit of the same account for a success.
+var fullWindows = &Streak{streakOf("window").LastFailure, streakOf("submit").LastSuccess}
 
 // refusedEarlier follows a refused batch or wording. Other accepted messages do not show that the next one
 // will pass, so they give no all-clear.

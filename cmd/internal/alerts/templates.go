@@ -21,12 +21,12 @@ var templateAlerts = []*Alert{{
 }, {
 	Name: "TemplateBlocked", About: adminapi.KindTemplate, Serious: true, Keep: 10 * time.Minute,
 	Cure: SeeTemplates,
-	Ends: WithSuccess, Symptom: "MessagesWait", Effect: StopsTemplate, Figure: Delivered,
+	Ends: WithSuccess, Streak: templateCalls, Symptom: "MessagesWait", Effect: StopsTemplate, Figure: Delivered,
 	Conditions: []*Condition{{
-		Value: increase("bridge_template_results_total", 5, with("error", "031|032")), Over: templateDelivers,
+		Value: increase("bridge_template_results_total", 5, with("error", "031|032")),
 	}, {
 		Variant: "policy",
-		Value:   increase("bridge_unroutable_total", 5), Over: templateDelivers, Next: "TemplateBlocked.policy",
+		Value:   increase("bridge_unroutable_total", 5), Next: "TemplateBlocked.policy",
 	}},
 	Prometheus: Rule{
 		Note: `
@@ -89,9 +89,12 @@ var templateAlerts = []*Alert{{
 	},
 }}
 
-var templateDelivers = witness("TemplateDelivers", adminapi.KindTemplate, Condition{
-	Value: increase("bridge_template_results_total", 5, with("error", "000")),
-})
+const templateEvents = "bridge_template_event_timestamp_seconds"
+
+var templateCalls = &Streak{
+	witness("LastRefusedCall", adminapi.KindTemplate, Condition{Value: latest(templateEvents, with("event", "refused"))}),
+	witness("LastDeliveredCall", adminapi.KindTemplate, Condition{Value: latest(templateEvents, with("event", "delivered"))}),
+}
 
 var deliversAsUsual = witness("DeliversAsUsual", adminapi.KindTemplate, Condition{
 	Value: gauge("journal_template_latest_drop_ratio"), Test: Below, Limit: 0.05,

@@ -34,6 +34,7 @@ problem.LogDiskNearlyFull: ["The disk for the message log of node {object} has o
 
 # submits.go
 problem.SubmitsRefused.row: ["At least {count} submits in a row were refused because the bridge is full or cannot store them", "已连续至少 {count} 条提交因队列已满或无法保存而被拒绝"]
+problem.SubmitsRefused.window: ["At least {count} submits in a row were refused because their account's window is full", "某个账号的未完成短信达到上限（window），已连续至少 {count} 条提交被拒绝"]
 problem.SubmitsRefused: ["{percent}% of submits are refused because the bridge is full or cannot store them", "{percent}% 的提交因队列已满或无法保存而被拒绝"]
 problem.TextsUnmatched: ["{object}: {percent}% of the submits match no template, or have wrong values for it", "{object}：{percent}% 的短信没有匹配的模板，或变量取值有误"]
 problem.TextsKept: ["{object}: kept texts still wait to be sent: {base}. The first is lost at {time} (UTC+8)", "{object}：有 {base} 条暂存短信尚未发出，最早将于 {time}（北京时间）失效"]
@@ -64,9 +65,12 @@ problem.AdminOpen: ["There are no users, so other hosts can administer node {obj
 # messages.go
 problem.MessagesWait: ["Messages wait to be sent: the oldest has waited {minutes} min", "短信等待发送：最久已等待 {minutes} 分钟"]
 problem.MessagesWait.quiet: ["Messages have waited too long, and none has been sent since", "短信曾长时间等待发送，此后还没有短信发出"]
+problem.MessagesWait.paused: ["A pause has held an account's messages too long, and that account has sent none since", "某个账号的短信曾因暂停而长时间等待，此后该账号还没有短信发出"]
 problem.MessagesFail: ["{object}: {percent}% of the messages fail, not counting cancelled ones and the recipients' own errors", "{object}：{percent}% 的短信失败（不含已撤销的，以及关机、空号等接收方原因）"]
-problem.MessagesFail.latest: ["{object}: the provider or a carrier failed {count} of the latest messages", "{object}：最近的短信中有 {count} 条在服务商或运营商处失败"]
-problem.MessagesFail.row: ["{object}: the provider or a carrier failed at least {count} messages in a row", "{object}：已连续至少 {count} 条短信在服务商或运营商处失败"]
+problem.MessagesFail.latest: ["{object}: messages to {count} phones failed, over 5% of those sent at that time", "{object}：发往 {count} 个号码的短信失败，超过同期发送量的 5%"]
+problem.MessagesFail.lost: ["{object}: messages to {count} phones expired before they were sent, or failed", "{object}：发往 {count} 个号码的短信在发出前过期或发送失败"]
+problem.MessagesFail.row: ["{object}: at least {count} messages in a row failed", "{object}：已连续至少 {count} 条短信失败"]
+problem.MessagesFail.lost_row: ["{object}: at least {count} messages in a row expired, or their phones could not take them", "{object}：已连续至少 {count} 条短信过期，或因接收方的原因未能送达"]
 problem.MessagesFail.phones: ["{object}: nearly all of the latest phones are reported as unreachable, invalid or blocked", "{object}：最近发送的号码几乎全部因关机、空号或被拦截等原因失败"]
 problem.ResultsUnknown: ["{object}: {percent}% of the messages have an unknown result", "{object}：{percent}% 的短信结果未知"]
 
@@ -88,6 +92,7 @@ problem.UncertainMessages: ["It is unknown whether {count} messages were sent", 
 problem.OutIdsMissing: ["Alibaba Cloud lists SMS without their OutIds, so uncertain messages ended as UNKNOWN: {count} in the last hour", "阿里云的发送记录缺少 OutId，无法确认短信是否已发出：最近 1 小时有 {count} 条以“结果未知”结束，未重发"]
 
 # reports.go
+problem.ReportsMissing: ["{percent}% of the phones that were sent to 15 to 45 minutes ago have no delivery report", "15 至 45 分钟前发送的号码中，有 {percent}% 仍未收到状态报告"]
 problem.NoReports: ["Messages are sent, but no delivery report comes back", "短信已发出，但没有收到任何状态报告"]
 problem.ReceiptsWait: ["{object} does not collect its receipts: the oldest has waited {hours} hours", "{object} 未接收回执：最久已等待 {hours} 小时"]
 problem.ReportsUnmatched: ["{count} delivery reports of the last three days match no message, so another program may be losing them", "最近三天有 {count} 条状态报告找不到对应的短信，可能是其他程序的报告被本网关取走了"]

@@ -43,6 +43,7 @@ next.CallsRejected: ["Open the failed messages. Each has its reason and the next
 next.UpstreamUnbound: ["The leader's log says why the bind fails. Check the address and the password with the centre's operator.", "连接失败的原因见主节点日志。请与短信中心核对地址和密码。"]
 next.UncertainMessages: ["The leader is looking them up, so do not send them again. If the number grows, check the routes.", "主节点正在查询这些短信，请勿重发。如果数量持续增加，请检查通道。"]
 next.OutIdsMissing: ["These messages were probably sent. Look them up in Alibaba Cloud's console before you send them again.", "这些短信很可能已经发出。重发之前，请先在阿里云控制台查询发送记录。"]
+next.ReportsMissing: ["Check whether these messages have one route or carrier in common, and ask its provider whether they arrived.", "请查看这些短信是否集中在某条通道或某家运营商，并向服务商核实是否已送达。"]
 next.NoReports: ["Check the report queue or the report URL in the provider's console.", "请在服务商控制台检查状态报告的队列或推送地址。"]
 next.QueueFails: ["Check the queue's name in the policy, and that the key has the permission dysms:QueryTokenForMnsQueue. The leader's log names the queue and the cause.", "请检查策略中的队列名称，并确认密钥拥有 dysms:QueryTokenForMnsQueue 权限。具体的队列和原因见主节点日志。"]
 next.ReceiptsRefused: ["Tell the client's team. When the client works again, send the receipts again from the list of messages.", "请通知客户端团队。客户端恢复后，可在短信列表中重发回执。"]

@@ -75,7 +75,8 @@ func (s *System) playEvent(e sitetest.Event, to string) {
 		s.awaitUnbound()
 		s.bindWithWrongPassword()
 		return
-	case sitetest.PhoneOff, sitetest.CarrierBlocks, sitetest.OnePhoneUndelivered, sitetest.OnePhoneCarrierCode, sitetest.OnePhoneExpired:
+	case sitetest.PhoneOff, sitetest.CarrierBlocks, sitetest.CarrierCode,
+		sitetest.OnePhoneUndelivered, sitetest.OnePhoneCarrierCode, sitetest.OnePhoneExpired:
 		faults = aliyunsim.Faults{{Kind: aliyunsim.FaultReportFail, Code: sitetest.Codes[e]}}
 	case sitetest.LostAnswer:
 		faults = aliyunsim.Faults{{Kind: aliyunsim.FaultReset, Executed: true, Count: 1}}
@@ -144,7 +145,7 @@ func TestJudgeCountsLikeANode(t *testing.T) {
 			s, model := NewSystem(t, sim, addr, WithoutBatching, func(o *node.Options) {
 				o.Policy = bytes.Replace(o.Policy, []byte("class: otp,"), []byte("class: otp, phone_limit: false,"), 1)
 				o.Policy = bytes.Replace(o.Policy, []byte("system_id: otp,"), []byte("system_id: otp, opt_out: {classes: [otp]},"), 1)
-			}), sitetest.NewNode()
+			}), sitetest.NewNode(t)
 			s.Start()
 			s.EndWithTest()
 			all := slices.Repeat(c.tenTimes, 10)

@@ -112,6 +112,26 @@ func TestJudge(t *testing.T) {
 	t.Logf("seed %d:\n%s", seed, table)
 }
 
+// TestJudgeRawCodes plays a healthy site whose carriers name no cause for 3% of the messages.
+func TestJudgeRawCodes(t *testing.T) {
+	days, allowed := 28, int64(8)
+	seed, err := strconv.ParseUint(os.Getenv("JUDGE_SEED"), 10, 64)
+	if err != nil {
+		days, allowed = 1, 0
+	}
+	for name, event := range map[string]sitetest.Event{"prompt": sitetest.CarrierCode, "late": sitetest.LateCarrierCode} {
+		synctest.Test(t, func(t *testing.T) {
+			s := newJudgedSite(t, 5000, seed)
+			s.fault = siteFault{event: event, share: 0.03}
+			s.play(days * minutesADay)
+			t.Logf("seed %d, %s codes: %d serious posts in %d days, of %d allowed", seed, name, s.alarms.Load(), days, allowed)
+			if s.alarms.Load() > allowed {
+				t.Fail()
+			}
+		})
+	}
+}
+
 // A loneMember is a cluster of one node.
 type loneMember struct{ *statetest.Cluster }
 
@@ -146,7 +166,7 @@ func newJudgedSite(t *testing.T, size int, seed uint64) *judgedSite {
 
 // start starts the node, which remembers only its store.
 func (s *judgedSite) start() {
-	s.node = sitetest.NewNode()
+	s.node = sitetest.NewNode(s.t)
 	monitor := problems.New(problems.Options{
 		Cluster: s.cluster, Store: s.cluster.Store, Metrics: s.node,
 		Pauses: func() ([]bridge.Brake, error) { return nil, nil }, Policy: func() *configs.Policy { return nil },

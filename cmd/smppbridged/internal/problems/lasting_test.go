@@ -237,3 +237,13 @@ func TestWaitingMessagesRecoverWithARealSend(t *testing.T) {
 		w.after(0, "", 1)
 	})
 }
+
+func TestOnePausedAccountIsOneProblem(t *testing.T) {
+	inCluster(t, func(t *testing.T, w *network) {
+		w.set("b bridge_queue_oldest_seconds 61; b bridge_paused_oldest_seconds 61 account=x")
+		w.run(4)
+		if p := w.expect("MessagesWait:").Problems[0]; p.Extent != 0 {
+			t.Errorf("extent = %d, want 0, or each waiting message is posted", p.Extent)
+		}
+	})
+}

@@ -133,7 +133,6 @@ func TestConditions(t *testing.T) {
 	const (
 		paused    = "a bridge_submits_total 6 account=x status=ESME_RTHROTTLED"
 		throttled = paused + "; a bridge_throttled_submits_total 6 account=x;"
-		failed    = "a bridge_results_total 2 account=x state=failed error=111"
 		retried   = "b bridge_outcomes_total 6 route=r outcome=retry"
 		accepted  = "b bridge_outcomes_total 91 route=r outcome=accepted"
 		reported  = accepted + "; a bridge_reports_total 1"
@@ -150,9 +149,11 @@ func TestConditions(t *testing.T) {
 		{"throttled", throttled + "b bridge_submits_total 5 account=x status=ESME_ROK", "AccountThrottled:x"},
 		{"throttled on one node only", throttled + "b bridge_submits_total 6 account=x status=ESME_ROK", ""},
 		{"refused by a pause", paused, ""},
-		{"two failures", failed, ""},
-		{"failures under two leaders", failed + "; b bridge_results_total 1 account=x state=failed error=199", "MessagesFail:x"},
-		{"phones off", "a bridge_results_total 9 account=x state=failed error=101", ""},
+		{"failures by the time of their reports", "a bridge_results_total 12 account=x state=failed error=120", ""},
+		{"expiries", "a bridge_recent_failures 10 account=x kind=lost; a bridge_recent_failures 10 account=y kind=lost_row", "MessagesFail:x MessagesFail:y"},
+		{"most reports lack", "a bridge_called_phones 5 report=missing; b bridge_called_phones 5 report=missing", "ReportsMissing:"},
+		{"nine reports lack", "a bridge_called_phones 9 report=missing", ""},
+		{"half of the reports lack", "a bridge_called_phones 10 report=missing; b bridge_called_phones 10 report=received", ""},
 		{"the same results on two nodes", "a bridge_recent_failures 9 account=x kind=phone; b bridge_recent_failures 9 account=x kind=phone", ""},
 		{"refusals on two nodes", "a bridge_recent_failures 5 account=x kind=new_submit; b bridge_recent_failures 5 account=x kind=new_submit", "AccountRefused:x"},
 		{"refused batch", "a bridge_invalid_submits_total 20 account=x; b bridge_submits_total 19 account=x status=ESME_ROK", "AccountRefused:x"},
@@ -185,7 +186,6 @@ func TestConditions(t *testing.T) {
 		{"one lost answer", "b bridge_outcomes_total 1 route=r outcome=uncertain; b bridge_route_failed_calls 1 route=r", ""},
 		{"retries of one phone among successes", retried + "; b bridge_route_failed_phones 1 route=r", ""},
 		{"three failed calls in a row", "b bridge_route_failed_calls 3 route=r; b bridge_route_failed_phones 1 route=r", "RouteFails:r"},
-		{"one failed phone", "a bridge_results_total 9 account=x state=failed error=120; a bridge_distinct_failures 1 account=x kind=message", ""},
 		{"one refused text", "a bridge_invalid_submits_total 30 account=x; a bridge_distinct_failures 1 account=x kind=invalid", ""},
 		{"bound on one node", "a upstream_bound 0 route=r; b upstream_bound 1 route=r; b upstream_bound 0 route=s", "UpstreamUnbound:s"},
 		{"delivery rate has dropped", "b journal_template_delivered_drop_ratio .2 template=T; b journal_template_delivered_drop_ratio .1 template=U", "TemplateDeliversLess:T"},
@@ -291,7 +291,9 @@ func TestRecoveryNeedsEvidence(t *testing.T) {
 		w.nodes["b"].answer = func(context.Context, string, []byte) ([]byte, error) { return nil, errors.New("stopped") }
 		w.run(8)
 		w.expect("DiskFull:b TemplateBlocked:T")
-		w.set("a bridge_template_results_total 1 template=T error=000")
+		w.set("a bridge_template_results_total 1 template=T error=000") // perhaps of an earlier call
+		w.expect("DiskFull:b TemplateBlocked:T")
+		w.set(fmt.Sprint("a bridge_template_event_timestamp_seconds ", time.Now().Unix(), " template=T event=delivered"))
 		if list := w.expect("DiskFull:b").Recovered; len(list) != 2 {
 			t.Errorf("recovered = %+v, want the disk of a and the template", list)
 		}

@@ -19,7 +19,7 @@ var toldAtTheFirst = strings.Fields(`NodeDown NoLeader LinkMissing OutOfTouch St
 // countsOnce reports whether a gauge of package streak leaves out the repeats among successes.
 func countsOnce(m alerts.Measure) bool {
 	if m.Metric == "bridge_recent_failures" {
-		return slices.Contains(strings.Fields("new_submit overload text long_text new_message message_row phone"), m.Filters[0].Pattern)
+		return slices.Contains(strings.Fields("new_submit overload text long_text new_message message_row phone lost lost_row window"), m.Filters[0].Pattern)
 	}
 	return m.Metric == "bridge_route_failed_calls" || m.Metric == "bridge_unreported_phones"
 }
@@ -28,7 +28,7 @@ func TestOneFailureIsNoOutage(t *testing.T) {
 	for _, a := range alerts.All() {
 		for _, c := range a.Conditions {
 			isState := c.Value.Metric == "bridge_route_disconnected"
-			if !a.Serious || isState || slices.Contains(toldAtTheFirst, a.Name) || slices.Contains(toldAtTheFirst, c.ID()) {
+			if !a.Serious || c.Retired || isState || slices.Contains(toldAtTheFirst, a.Name) || slices.Contains(toldAtTheFirst, c.ID()) {
 				continue
 			}
 			if c.AtLeast < 3 || c.Different.Metric == "" && !countsOnce(c.Value) {

@@ -122,6 +122,9 @@ func (s *sampler) refresh() error {
 			if s.series[m] == nil {
 				s.series[m] = newSeries(m.Filters)
 			}
+			if m.Metric == "" {
+				continue
+			}
 			values := s.sumByObject(byName[m.Metric], m, cmp.Or(r.Label, r.About))
 			if m.Until {
 				countDown(values, now)

@@ -122,7 +122,8 @@ func (m *Monitor) dropRemoved() {
 		known[p.Accounts[i].SystemID] = true
 	}
 	maps.DeleteFunc(m.active, func(_ findingID, f finding) bool {
-		return f.Kind == adminapi.KindAccount && !known[f.Object] || f.rule.Effect == alerts.CloudRefuses && !inPolicy(f, p)
+		ofAccount := f.Kind == adminapi.KindAccount || f.rule.Label == adminapi.KindAccount
+		return ofAccount && !known[f.Object] || f.rule.Effect == alerts.CloudRefuses && !inPolicy(f, p)
 	})
 }
 
@@ -161,11 +162,13 @@ func (m *Monitor) keepsTexts(account string) bool {
 func (f finding) among(group []finding) adminapi.Problem {
 	p := f.Problem
 	p.Object = f.key().object
+	values := map[string]bool{}
 	for _, other := range group {
-		if other.Object != f.Object && other.isOpen() && !other.Pending {
-			p.Extent++
+		if other.rule.Label != "" && other.isOpen() && !other.Pending {
+			values[other.Object] = true
 		}
 	}
+	p.Extent += max(len(values)-1, 0)
 	return p
 }
 

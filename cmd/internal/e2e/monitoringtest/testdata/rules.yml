@@ -14,9 +14,9 @@ tests:
     interval: 1m
     input_series:
       - {series: 'up{job="smppbridge"}', values: 1x10}
-      - {series: 'smppbridge_bridge_results_total{account="a",state="failed",error="001"}', values: _x7 9x3}
+      - {series: 'smppbridge_bridge_template_results_total{template="T",state="failed",error="032"}', values: _x7 9x3}
     promql_expr_test:
-      - expr: count(ALERTS{alertname="SmppbridgeMessagesFail",alertstate="firing"})
+      - expr: count(ALERTS{alertname="SmppbridgeTemplateBlocked",alertstate="firing"})
         eval_time: 10m
         exp_samples: [{labels: '{}', value: 1}]
   - name: reports match no message, and a known address uses an unknown system_id
@@ -35,9 +35,9 @@ tests:
     interval: 1m
     input_series:
       - {series: 'up{job="smppbridge"}', values: 1x10}
-      - {series: 'smppbridge_bridge_results_total{account="a",state="failed",error="001"}', values: 9x10}
+      - {series: 'smppbridge_bridge_template_results_total{template="T",state="failed",error="032"}', values: 9x10}
     promql_expr_test:
-      - expr: count(ALERTS{alertname="SmppbridgeMessagesFail",alertstate="firing"})
+      - expr: count(ALERTS{alertname="SmppbridgeTemplateBlocked",alertstate="firing"})
         eval_time: 3m
         exp_samples: []
   - name: 2 different phones of failed calls
@@ -58,22 +58,40 @@ tests:
       - expr: count(ALERTS{alertname="SmppbridgeRouteFails",alertstate="firing"})
         eval_time: 9m
         exp_samples: [{labels: '{}', value: 1}]
-  - name: 2 different failed phones
+  - name: losses count by the times of their calls, not of their reports
     interval: 1m
     input_series:
       - {series: 'smppbridge_bridge_results_total{account="a",state="failed",error="120"}', values: 0+10x10}
-      - {series: 'smppbridge_bridge_distinct_failures{account="a",kind="message"}', values: 2x10}
+      - {series: 'smppbridge_bridge_recent_failures{account="a",kind="lost_row"}', values: 9x10}
+      - {series: 'smppbridge_bridge_recent_failures{account="b",kind="lost_row"}', values: 10x10}
+      - {series: 'smppbridge_bridge_recent_failures{account="c",kind="lost"}', values: 10x10}
     promql_expr_test:
-      - expr: count(ALERTS{alertname="SmppbridgeMessagesFail",alertstate="firing"})
+      - expr: count by (account) (ALERTS{alertname="SmppbridgeMessagesFail",alertstate="firing"})
+        eval_time: 9m
+        exp_samples: [{labels: '{account="b"}', value: 1}, {labels: '{account="c"}', value: 1}]
+  - name: half of the reports lack, then most, then all
+    interval: 1m
+    input_series:
+      - {series: 'smppbridge_bridge_called_phones{report="missing"}', values: 10x30}
+      - {series: 'smppbridge_bridge_called_phones{report="received"}', values: 10x9 9x20}
+      - {series: 'smppbridge_bridge_unreported_phones', values: 0x19 10x10}
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="SmppbridgeReportsMissing"})
         eval_time: 9m
         exp_samples: []
-  - name: 3 different failed phones
+      - expr: count(ALERTS{alertname="SmppbridgeReportsMissing",alertstate="firing"})
+        eval_time: 19m
+        exp_samples: [{labels: '{}', value: 1}]
+      - expr: count(ALERTS{alertname="SmppbridgeReportsMissing"})
+        eval_time: 29m
+        exp_samples: []
+  - name: one account's window is full
     interval: 1m
     input_series:
-      - {series: 'smppbridge_bridge_results_total{account="a",state="failed",error="120"}', values: 0+10x10}
-      - {series: 'smppbridge_bridge_distinct_failures{account="a",kind="message"}', values: 3x10}
+      - {series: 'smppbridge_bridge_recent_failures{account="a",kind="window"}', values: 3x10}
+      - {series: 'smppbridge_bridge_distinct_failures{account="a",kind="overload"}', values: 3x10}
     promql_expr_test:
-      - expr: count(ALERTS{alertname="SmppbridgeMessagesFail",alertstate="firing"})
+      - expr: count(ALERTS{alertname="SmppbridgeSubmitsRefused",alertstate="firing"})
         eval_time: 9m
         exp_samples: [{labels: '{}', value: 1}]
   - name: 2 different messages that find the bridge full

@@ -1,6 +1,7 @@
 // Package sitetest models the metrics of a node with one account and one route, so that a test can
 // play weeks of traffic in fake time. TestJudge in package notify does that.
-// TestJudgeCountsLikeANode in the daemon compares the model with a real node.
+// TestJudgeCountsLikeANode in the daemon compares the model with a real node. Results and reports
+// are not modelled: the product's own code counts them.
 package sitetest
 
 import (
@@ -8,9 +9,12 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"testing"
 	"time"
 
 	dto "github.com/prometheus/client_model/go"
+
+	"smppbridge/store"
 )
 
 // These are the names in the site's policy.
@@ -29,7 +33,9 @@ const (
 	Delivered    Event = iota
 	OtherCarrier       // delivered, by a carrier that never blocks
 	PhoneOff
-	CarrierBlocks // the signature is not registered
+	CarrierBlocks   // the signature is not registered
+	CarrierCode     // a raw code, which names no cause
+	LateCarrierCode // likewise, after lateBy
 	NoBalance
 	KeyRevoked
 	OptedOut
@@ -57,12 +63,13 @@ func (e Event) Repeats() bool { return e >= OneBadText }
 
 // Codes has the provider's code for each event that needs one.
 var Codes = map[Event]string{
-	PhoneOff: "MOBILE_NOT_ON_SERVICE", CarrierBlocks: "PORT_NOT_REGISTERED",
+	PhoneOff: "MOBILE_NOT_ON_SERVICE", CarrierBlocks: "PORT_NOT_REGISTERED", CarrierCode: "MK:0012",
 	NoBalance: "isv.AMOUNT_NOT_ENOUGH", KeyRevoked: "InvalidAccessKeyId.NotFound",
 	OnePhoneUndelivered: "UNDELIV", OnePhoneCarrierCode: "MK:0012", OnePhoneExpired: "EXPIRED",
 }
 
 const (
+	lateBy   = 2 * time.Hour
 	validity = 5 * time.Minute
 	account  = " account=" + Account
 	route    = " route=" + Route
@@ -77,13 +84,16 @@ type Node struct {
 	waiting                  []time.Time // messages that the provider refuses, by their acceptance
 	refusal                  Event       // its reason
 	refused                  int         // such messages since the last accepted one
-	blocked                  bool        // the carrier has delivered nothing since it blocked a message
+	results                  *results
 	repeats
 }
 
 // NewNode returns a node that has just started.
-func NewNode() *Node {
-	return &Node{series: map[string]float64{}, failed: map[string][]bool{}, lastFailure: map[string]time.Time{}, lastSuccess: map[string]time.Time{}}
+func NewNode(t testing.TB) *Node {
+	return &Node{
+		series: map[string]float64{}, failed: map[string][]bool{}, results: newResults(t),
+		lastFailure: map[string]time.Time{}, lastSuccess: map[string]time.Time{},
+	}
 }
 
 // Play counts an event.
@@ -92,37 +102,28 @@ func (n *Node) Play(e Event) {
 	defer n.mu.Unlock()
 	switch e {
 	case Delivered, OtherCarrier:
-		n.blocked = n.blocked && e == OtherCarrier
-		n.send("delivered error=000")
-		n.deliver()
+		n.report(n.send(e), store.EndDelivered, "000")
 	case PhoneOff:
-		n.send("failed error=101")
-		n.note("phone", true, 12)
+		n.report(n.send(e), store.EndUndeliverable, "101")
 	case CarrierBlocks:
-		n.send("failed error=111")
-		n.blocked = true
-		n.failMessage(e)
+		n.report(n.send(e), store.EndRejected, "111")
 	case OnePhoneUndelivered:
-		n.send("failed error=120")
-		n.failMessage(e)
-	case OnePhoneCarrierCode:
-		n.send("failed error=119")
-		n.failMessage(e)
+		n.report(n.send(e), store.EndUndeliverable, "120")
+	case CarrierCode, OnePhoneCarrierCode:
+		n.report(n.send(e), store.EndUndeliverable, "119")
+	case LateCarrierCode:
+		n.results.late = append(n.results.late, n.send(e))
 	case OnePhoneExpired:
-		n.send("failed error=117")
-		n.expire(e)
+		n.report(n.send(e), store.EndExpired, "117")
 	case LostAnswer:
 		n.accept()
 		n.loseCall("connection_lost")
-		n.report("delivered error=000")
-		n.deliver()
+		n.report(n.results.next(e), store.EndDelivered, "000")
 	case APIDown:
 		n.accept()
 		n.loseCall("bad_answer")
 	case NoReport, OnePhoneNoReport:
-		n.accept()
-		n.call()
-		n.awaitReport(e)
+		n.send(e)
 	case Overloaded, OneOverloaded:
 		n.series["bridge_submits_total"+account+" status=ESME_RMSGQFUL"]++
 		n.noteDistinct(overloaded, e)
@@ -164,22 +165,6 @@ func (n *Node) Play(e Event) {
 	}
 }
 
-func (n *Node) deliver() {
-	for _, kind := range []string{"message", "new_message"} {
-		n.note(kind, false, 100)
-		list := n.failed[kind]
-		if clean := len(list) >= 50 && failures(list[len(list)-50:]) == 0; clean && !n.blocked || n.expired && failures(list) == 0 {
-			clear(list)
-			n.lastSuccess[kind] = time.Now()
-		}
-	}
-	n.expired, n.failed["message_row"] = false, nil
-	n.note("phone", false, 12)
-	if list := n.failed["phone"]; len(list)-failures(list) >= 6 {
-		n.lastSuccess["phone"] = time.Now()
-	}
-}
-
 func (n *Node) note(kind string, failed bool, keep int) {
 	list := append(n.failed[kind], failed)
 	n.failed[kind] = list[max(len(list)-keep, 0):]
@@ -217,10 +202,12 @@ func (n *Node) refuse(status string, e Event) {
 	n.noteDistinct(invalid, e)
 }
 
-func (n *Node) send(result string) {
+func (n *Node) send(e Event) message {
 	n.accept()
 	n.call()
-	n.report(result)
+	m := n.results.next(e)
+	n.results.counts.Sent(Account, Route, m.call, []string{m.phone}, 0)
+	return m
 }
 
 func (n *Node) call() {
@@ -239,10 +226,14 @@ func (n *Node) loseCall(code string) {
 	n.noteDistinct(calledPhones, APIDown)
 }
 
-func (n *Node) report(result string) {
-	n.series["bridge_reports_total result=applied"]++
-	n.failed["any_login"], n.unreported = nil, nil
-	n.finish(result)
+func (n *Node) report(m message, ending store.Ending, err string) {
+	n.failed["any_login"] = nil
+	n.results.end(m, ending, err, true)
+	state := "failed"
+	if ending == store.EndDelivered {
+		state = "delivered"
+	}
+	n.finish(state + " error=" + err)
 }
 
 func (n *Node) finish(result string) {
@@ -256,14 +247,17 @@ func (n *Node) refuseCall() {
 	n.series["bridge_route_event_timestamp_seconds"+route+" event=retry"] = float64(time.Now().Unix())
 }
 
-// Retry lets the old waiting messages expire, and tries one of the others.
+// Retry brings the late reports that are due, lets the old waiting messages expire, and tries one of the others.
 func (n *Node) Retry() {
 	n.mu.Lock()
 	defer n.mu.Unlock()
+	for r := n.results; len(r.late) > 0 && time.Since(time.UnixMilli(r.late[0].calledAt)) >= lateBy; r.late = r.late[1:] {
+		n.report(r.late[0], store.EndUndeliverable, "119")
+	}
 	for len(n.waiting) > 0 && time.Since(n.waiting[0]) >= validity {
 		n.waiting = n.waiting[1:]
 		n.finish("failed error=117")
-		n.expire(n.refusal)
+		n.results.end(n.results.next(n.refusal), store.EndExpired, "117", false)
 	}
 	n.series["bridge_queue_oldest_seconds"] = 0
 	if len(n.waiting) > 0 {
@@ -278,6 +272,10 @@ func (n *Node) Retry() {
 // Gather implements prometheus.Gatherer. It exports counters as gauges.
 func (n *Node) Gather() ([]*dto.MetricFamily, error) {
 	families := map[string]*dto.MetricFamily{}
+	counted, err := n.results.Gather()
+	for _, f := range counted {
+		families[f.GetName()] = f
+	}
 	for series, value := range n.values() {
 		words, m := strings.Fields(series), &dto.Metric{Gauge: &dto.Gauge{Value: &value}}
 		for _, pair := range words[1:] {
@@ -290,7 +288,7 @@ func (n *Node) Gather() ([]*dto.MetricFamily, error) {
 		}
 		families[name].Metric = append(families[name].Metric, m)
 	}
-	return slices.Collect(maps.Values(families)), nil
+	return slices.Collect(maps.Values(families)), err
 }
 
 func (n *Node) values() map[string]float64 {
@@ -302,11 +300,8 @@ func (n *Node) values() map[string]float64 {
 		labels := account + " kind=" + kind
 		runs := failures(slices.Compact(slices.Clone(list)))
 		shown := runs >= 3 || runs > 0 && kind != "text"
-		switch kind {
-		case "overload":
+		if kind == "overload" {
 			shown = shown && time.Since(n.lastFailure[kind]) < showRowFor
-		case "message_row":
-			shown = shown && n.severalInRow
 		}
 		if at := n.lastFailure[kind]; shown && time.Since(at) < 24*time.Hour {
 			values["bridge_recent_failures"+labels] = float64(failures(list))

@@ -22,7 +22,6 @@ var Harmless = map[string][]Event{
 const (
 	invalid      = "bridge_distinct_failures" + account + " kind=invalid"
 	overloaded   = "bridge_distinct_failures" + account + " kind=overload"
-	failedPhones = "bridge_distinct_failures" + account + " kind=message"
 	calledPhones = "bridge_route_failed_phones" + route
 )
 
@@ -34,14 +33,9 @@ type repeats struct {
 
 	refusedOnce, refusedBefore uint64 // a bit for each Event that was refused at all, and before the last success
 	textCounted                bool   // OneBadText is among the refused texts
-	lastFailed                 Event  // the last failure of the kind "new_message"
-	severalInRow               bool   // the kind "message_row" has more than one phone
-	expired                    bool   // a message has expired since the last delivery
 
 	failedCalls    int // in a row
 	lastFailedCall time.Time
-	unreported     []occurrence
-	lastSent       time.Time
 }
 
 type occurrence struct {
@@ -65,29 +59,6 @@ func (n *Node) noteIfNew(kind string, e Event) {
 	}
 }
 
-func (n *Node) failMessage(e Event) {
-	n.note("message", true, 100)
-	if !e.Repeats() || e != n.lastFailed {
-		n.note("new_message", true, 100)
-	}
-	n.note("message_row", true, 100)
-	n.severalInRow = len(n.failed["message_row"]) > 1 && (n.severalInRow || !e.Repeats() || e != n.lastFailed)
-	n.lastFailed, n.expired = e, false
-	n.noteDistinct(failedPhones, e)
-}
-
-func (r *repeats) expire(e Event) {
-	r.expired = true
-	r.noteDistinct(failedPhones, e)
-}
-
-func (r *repeats) awaitReport(e Event) {
-	r.lastSent = time.Now()
-	if len(r.unreported) < 100 && !slices.ContainsFunc(r.unreported, e.isRepeatOf) {
-		r.unreported = append(r.unreported, occurrence{e, time.Now()})
-	}
-}
-
 func (r *repeats) addRepeats(values map[string]float64) {
 	for series, list := range r.distinct {
 		if within(15*time.Minute, list) > 0 {
@@ -96,10 +67,6 @@ func (r *repeats) addRepeats(values map[string]float64) {
 	}
 	if r.failedCalls > 0 && time.Since(r.lastFailedCall) < showRowFor {
 		values["bridge_route_failed_calls"+route] = float64(r.failedCalls)
-	}
-	values["bridge_unreported_phones"] = 0
-	if time.Since(r.lastSent) < 30*time.Minute {
-		values["bridge_unreported_phones"] = float64(len(r.unreported) - within(15*time.Minute, r.unreported))
 	}
 }
 

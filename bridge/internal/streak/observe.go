@@ -1,0 +1,146 @@
+package streak
+
+import (
+	"hash/maphash"
+	"math/rand/v2"
+	"time"
+
+	"smppbridge/configs"
+	"smppbridge/store"
+)
+
+// A fate is what a final state means for the alerts.
+type fate int
+
+const (
+	leftOut       fate = iota // cancelled, opted out, UNKNOWN, or told by a route's problem
+	templateFault             // told by a template's problem, or as a refused text
+	delivered
+	recipientError // the err names a fault or a limit of the phone
+	expired        // in the bridge
+	carrierFailure // the err names no cause, so the fault may be the phone's
+	otherFailure
+)
+
+// A result is a final state. Its times are in Unix ms.
+type result struct {
+	fate        fate
+	sentAt      int64 // the last call, or the ending if there was none
+	endedAt     int64
+	phone, text Hash
+	prefix      string
+}
+
+// policyFacts holds sets of names from the policy. It is read-only.
+type policyFacts struct{ dryAccounts, templates, smppRoutes map[string]bool }
+
+// UsePolicy takes note of a new policy.
+func (c *Counts) UsePolicy(p *configs.Policy) {
+	facts := &policyFacts{map[string]bool{}, map[string]bool{}, map[string]bool{}}
+	for i := range p.Accounts {
+		if a := &p.Accounts[i]; a.DryRun {
+			facts.dryAccounts[a.SystemID] = true
+		}
+	}
+	for i := range p.Templates {
+		facts.templates[p.Templates[i].Code] = true
+	}
+	for i := range p.Routes {
+		facts.smppRoutes[p.Routes[i].Name] = p.Routes[i].Kind == configs.KindSMPP
+	}
+	c.policy.Store(facts)
+}
+
+// ObserveBeside makes the node's store pass its results to both c and other. A store has room for
+// only one observer, and finds the methods of c in it.
+func (c *Counts) ObserveBeside(other store.PhoneObserver) {
+	store.ObservePhones(c.node.Store, struct {
+		*Counts
+		store.PhoneObserver
+	}{c, other})
+}
+
+// ObserveEnd receives each final state. The store's fullObserver describes the parameters.
+func (c *Counts) ObserveEnd(x store.PhoneResult, calledAt int64, template string, text []byte, answered bool) {
+	r := result{
+		fate: c.fateOf(x, answered), sentAt: calledAt, endedAt: x.At,
+		phone: c.Hash(x.Phone), prefix: x.Phone[:min(len(x.Phone), prefixDigits)],
+	}
+	switch {
+	case calledAt != 0:
+		// This process has missed the prompt results of the calls before its start. Their late deliveries
+		// would end an outage, and their late losses would look like one.
+		if beforeStart := x.At-calledAt > time.Since(c.started).Milliseconds()+1; beforeStart && answered {
+			r.fate = leftOut
+		}
+	case r.fate == recipientError: // A list's few phones at their limits all end after its last call.
+		r.sentAt = x.AcceptedAt
+	default:
+		r.sentAt = x.At
+	}
+	switch {
+	case r.fate == delivered:
+	case len(text) == 0: // Nothing shows that it is a repeat.
+		r.text = Hash(rand.Uint64())
+	default:
+		r.text = Hash(maphash.Bytes(c.seed, text)) ^ c.Hash(template)
+	}
+	c.addTemplateResult(template, r)
+
+	a := c.lock(x.Account)
+	defer a.mu.Unlock()
+	if calledAt != 0 {
+		a.forgetRefusalsBefore(x.AcceptedAt) // Another node may have accepted the message.
+	}
+	if r.fate != leftOut && r.fate != templateFault {
+		a.addResult(r)
+	}
+}
+
+// fateOf takes each ending for a loss, unless it knows better.
+func (c *Counts) fateOf(x store.PhoneResult, answered bool) fate {
+	policy := c.policy.Load()
+	dryRun := x.Route == configs.RouteDryRun || x.Route == "" && policy.dryAccounts[x.Account]
+	intended := !answered && (x.Ending == store.EndDeleted || x.Err == errOptedOut)
+	expiredHere := !answered && x.Ending == store.EndExpired
+	// A message centre has errs of its own, which tell us no cause.
+	foreignErr := answered && x.Ending != store.EndRejected && policy.smppRoutes[x.Route]
+	switch {
+	case dryRun, intended, x.Ending == store.EndUnknown:
+		return leftOut
+	case x.Ending == store.EndDelivered:
+		return delivered
+	case x.Err == "031", x.Err == "032":
+		return templateFault
+	case isRecipientError(x.Err):
+		return recipientError
+	// If other messages get through, the route may have no serious problem.
+	case expiredHere && isRouteError(x.Err) && !c.reports.cameForCallAfter(x.AcceptedAt):
+		return leftOut
+	case expiredHere:
+		return expired
+	case x.Err == "117", x.Err == "119", x.Err == "120", foreignErr:
+		return carrierFailure
+	}
+	return otherFailure
+}
+
+const errOptedOut = "107"
+
+// isRecipientError reports whether a receipt's err is about one phone.
+func isRecipientError(err string) bool {
+	switch err {
+	case "033", "038", "039", "040", "043", "101", "102", "103", "104", "105", "106", errOptedOut:
+		return true
+	}
+	return false
+}
+
+// isRouteError reports whether the err of a retried call raises RouteStopped or RouteFails.
+func isRouteError(err string) bool {
+	switch err {
+	case "027", "029", "030", "045", "048", "049", "055", "057", "059", "060", "061", "094", "096", "097":
+		return true
+	}
+	return false
+}

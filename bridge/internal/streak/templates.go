@@ -1,0 +1,56 @@
+package streak
+
+import (
+	"sync"
+
+	"github.com/prometheus/client_golang/prometheus"
+)
+
+// The type "templates" holds the latest results of the templates, for all accounts.
+type templates struct {
+	mu     sync.Mutex // guards byCode
+	byCode map[string]templateCalls
+}
+
+// templateCalls has the times at which the last refused and the last delivered message were sent.
+type templateCalls struct{ refused, delivered int64 }
+
+// Unroutable counts a long text whose template has no route. The store does not know that template.
+func (c *Counts) Unroutable(template string) {
+	c.addTemplateResult(template, result{fate: templateFault, sentAt: c.node.Now().UnixMilli()})
+}
+
+func (c *Counts) addTemplateResult(code string, r result) {
+	if r.fate != delivered && r.fate != templateFault || !c.policy.Load().templates[code] { // A client can name any code.
+		return
+	}
+	t := &c.templates
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	calls := t.byCode[code]
+	if r.fate == delivered {
+		calls.delivered = max(calls.delivered, r.sentAt)
+	} else {
+		calls.refused = max(calls.refused, r.sentAt)
+	}
+	t.byCode[code] = calls
+}
+
+func (c *Counts) templateMetrics() (list []prometheus.Metric) {
+	t, now := &c.templates, c.node.Now().UnixMilli()
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	for code, calls := range t.byCode {
+		if olderThan(showFailuresFor, max(calls.refused, calls.delivered), now) {
+			delete(t.byCode, code)
+			continue
+		}
+		if calls.refused > 0 {
+			list = append(list, gauge(c.templateEvents, float64(calls.refused)/1000, code, "refused"))
+		}
+		if calls.delivered > calls.refused {
+			list = append(list, gauge(c.templateEvents, float64(calls.delivered)/1000, code, "delivered"))
+		}
+	}
+	return list
+}
