@@ -1,5 +1,5 @@
 # These checks need only Go, make and a C compiler. .ci/run adds those that need root or other programs.
-# "make vulncheck" runs govulncheck. It needs the internet, so it runs only here.
+# "make vulncheck" runs govulncheck. It needs the internet, so it runs only here and in vulncheck.yml.
 name: check
 
 on:

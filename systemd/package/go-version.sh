@@ -1,6 +1,6 @@
 #!/bin/sh
 # Usage: go-version.sh PATCHED
-# Fails if Go cannot build the project, and warns if it is older than the release PATCHED, such as 1.26.8.
+# Fails if Go cannot build the project, and warns if it is older than the release PATCHED, such as 1.26.12.
 # Go 1.21 and later download the version in go.mod by themselves, if they are allowed to.
 set -eu
 patched=$1
@@ -20,7 +20,8 @@ if older_than "$need"; then
 	echo "If a download has failed in mainland China, set GOPROXY as README.md says."
 	exit 1
 elif older_than "$patched"; then
-	echo "Warning: Go $have lacks the security fixes of Go $patched. That is fine for a trial."
+	echo "Warning: Go $have is older than Go $patched, and may have known vulnerabilities. That is fine for a trial."
 	echo "For real use, install the newest Go from https://go.dev/dl/ and build again."
-	echo "Or let Go download a release, this or a later one: export GOTOOLCHAIN=go$patched"
+	echo "Or let Go download it. This command names the newest patch release: go list -m go@${patched%.*}"
+	echo "Then select that release, as in: export GOTOOLCHAIN=go$patched"
 fi

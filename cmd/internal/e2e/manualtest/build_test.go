@@ -61,6 +61,7 @@ func TestOldGoIsToldItsCure(t *testing.T) {
 		{"", "found no usable Go", true},
 		{"go1.9.9", "found 1.9.9", true},
 		{"go1.26.0", cure, false},
+		{"go1.26.0", "go list -m go@1.26\n", false},
 		{"go1.26.7 X:nodwarf5", cure, false},
 		{"go1.26.8", "", false},
 		{"go1.26.10", "", false},
@@ -154,6 +155,7 @@ func TestBuildIsExplainedAndChecked(t *testing.T) {
 		{"cmd/manual/en/security.md", "github.com/coreos/etcd"},
 		{".ci/run", " macos-check "},
 		{".github/workflows/check.yml", " vulncheck]"},
+		{".github/workflows/vulncheck.yml", "- cron: "},
 	} {
 		if !strings.Contains(readFile(t, c.file), c.want) {
 			t.Errorf("%s lacks %q", c.file, c.want)
