@@ -28,13 +28,9 @@ func TestGeneratedAlertsAreCurrent(t *testing.T) {
 
 // nameAlerts begins each section of the runbook with the names of its alerts.
 func nameAlerts(runbook string, l *wording.Language) string {
-	names := map[string][]string{}
+	sections := map[string][]*alerts.Alert{}
 	for _, a := range alerts.All() {
-		name := "`" + a.FullName() + "`"
-		if a.OnlyInPrometheus() {
-			name = l.Text("manual.only_prometheus", name)
-		}
-		names[a.Anchor()] = append(names[a.Anchor()], name)
+		sections[a.Anchor()] = append(sections[a.Anchor()], a)
 	}
 	return alertHeading.ReplaceAllStringFunc(alertLines.ReplaceAllString(runbook, ""), func(heading string) string {
 		match := alertHeading.FindStringSubmatch(heading)
@@ -42,14 +38,33 @@ func nameAlerts(runbook string, l *wording.Language) string {
 		if anchor == "" {
 			anchor = strings.ReplaceAll(strings.ToLower(match[2]), " ", "-")
 		}
-		own := names[anchor]
+		own := sections[anchor]
 		if len(own) == 0 {
 			return heading
 		}
-		key := "manual.alert"
-		if len(own) > 1 {
-			key = "manual.alerts"
-		}
-		return heading + l.Text(key, strings.Join(own, l.Text("manual.comma"))) + "\n\n"
+		return heading + alertLine(own, l) + "\n\n"
 	})
+}
+
+// alertLine names the alerts of one section. A bare mark after a list could mean the whole list, so
+// that mark repeats the names.
+func alertLine(section []*alerts.Alert, l *wording.Language) string {
+	var names, marked []string
+	for _, a := range section {
+		name := "`" + a.FullName() + "`"
+		names = append(names, name)
+		if a.OnlyInPrometheus() {
+			marked = append(marked, name)
+		}
+	}
+	key, mark := "manual.alert", "manual.only_prometheus"
+	if len(names) > 1 {
+		key, mark = "manual.alerts", "manual.some_only_prometheus"
+	}
+	comma := l.Text("manual.comma")
+	line := l.Text(key, strings.Join(names, comma))
+	if len(marked) == 0 {
+		return line
+	}
+	return l.Text(mark, line, strings.Join(marked, comma))
 }
