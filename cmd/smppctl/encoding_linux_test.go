@@ -25,6 +25,11 @@ func TestGBKTerminal(t *testing.T) {
 		return s
 	}
 	wantParts(t, n.onTerminal("help"), gbk("常用命令"))
+	wantParts(t, n.onTerminal("find --help"), gbk("用法："), gbk("# 手机号后四位"), gbk("（默认：table）"))
+	wantParts(t, n.onTerminal("account"), gbk("更换账号密码"))
+	for _, english := range []string{"find --help --lang en", "help find --lang en", "trace --help"} {
+		wantParts(t, n.onTerminal(english), "Usage:")
+	}
 
 	const explain = "template explain --account shop "
 	for _, text := range []string{"你好", gbk("你好")} {

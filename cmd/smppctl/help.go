@@ -1,11 +1,12 @@
 package main
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
+
+	"smppbridge/configs/textfile"
 )
 
 const rootHelp = `Manage and inspect smppbridge. Begin with "smppctl status", or open the web console,
@@ -38,12 +39,12 @@ func withUsage(cmd *cobra.Command, err error) error {
 	case err == nil:
 		return nil
 	case cmd.HasSubCommands():
-		return fmt.Errorf("%w\nSee: %s --help", err, cmd.CommandPath())
+		return textfile.Errorf("%w\nSee: %s --help", err, cmd.CommandPath())
 	case strings.HasPrefix(err.Error(), "unknown command"):
 		// cobra.NoArgs calls the argument a command and repeats it. It may be a password.
-		err = fmt.Errorf("%s accepts only flags", cmd.Name())
+		err = textfile.Errorf("%s accepts only flags", cmd.Name())
 	}
-	return fmt.Errorf("%w\nUsage: %s\nSee: %s --help", err, cmd.UseLine(), cmd.CommandPath())
+	return textfile.Errorf("%w\nUsage: %s\nSee: %s --help", err, cmd.UseLine(), cmd.CommandPath())
 }
 
 // groupCommands arranges the commands in `smppctl --help` by task.

@@ -1,11 +1,66 @@
 package main
 
-import "testing"
+import (
+	"io"
+	"os"
+	"regexp"
+	"strings"
+	"testing"
+
+	"go.yaml.in/yaml/v3"
+
+	"smppbridge/cmd/internal/wording"
+	"smppbridge/cmd/smppctl/internal/cli"
+)
 
 func TestHelpGroupsAllCommands(t *testing.T) {
 	for _, cmd := range newRoot().Commands() {
 		if cmd.GroupID == "" && !cmd.Hidden && cmd.Name() != "version" && cmd.Name() != "completion" && cmd.Name() != "help" {
 			t.Errorf("command %s has no group; add it to groupCommands", cmd.Name())
 		}
+	}
+}
+
+func TestEachHelpTextHasItsChinese(t *testing.T) {
+	const file = "cmd/internal/wording/help.yaml"
+	flagName := regexp.MustCompile(`--[a-z][a-z\d-]*`)
+	used := map[string]bool{}
+	for _, cmd := range translatedCommands(newRoot()) {
+		check := func(english string) string {
+			key, chinese := cli.OneLine(english), wording.Languages()["zh"].Help(english)
+			if chinese == english && !used[key] {
+				t.Errorf("%s: translate this line, and add it to %s:\n%q: 中文", cmd.CommandPath(), file, key)
+			}
+			for _, name := range flagName.FindAllString(english, -1) {
+				if !strings.Contains(chinese, name) {
+					t.Errorf("%s: %q lacks %s", cmd.CommandPath(), chinese, name)
+				}
+			}
+			used[key] = true
+			return chinese
+		}
+		cmd.InitDefaultHelpFlag()
+		helpPage{io.Discard, check}.print(cmd)
+	}
+
+	text, err := os.ReadFile("../../" + file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var translations map[string]string
+	if err := yaml.Unmarshal(text, &translations); err != nil {
+		t.Fatal(err)
+	}
+	for key := range translations {
+		if !used[key] {
+			t.Errorf("no help has this text; remove it from %s: %s", file, key)
+		}
+	}
+}
+
+func TestPipedHelpStaysEnglish(t *testing.T) {
+	want, _ := runCommand(t, "", "pause", "--help")
+	if got, err := runCommand(t, "", "pause", "--help", "--lang", "zh"); err != nil || got != want {
+		t.Errorf("help = %q, %v; want %q", got, err, want)
 	}
 }

@@ -128,6 +128,7 @@ func newRoot() *cobra.Command {
 	acceptOldFlagNames(root)
 	addUsageToErrors(root)
 	addShortHelp(root)
+	addTranslatedHelp(root)
 	root.SetVersionTemplate("smppctl {{.Version}}\n")
 	return root
 }

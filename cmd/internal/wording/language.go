@@ -15,8 +15,10 @@
 // textfile.Errorf, for [Language.Explain]. A test finds the formats in the sources, and prints each
 // line that these files lack.
 //
+// The help of smppctl's daily commands is translated likewise, by [Language.Help] and help.yaml.
+//
 // The patterns of [Language.Detail] and [Language.APIError] recognize finished English text. They
-// serve the stored details of refusals, and the admin API's errors. Use them for nothing else.
+// serve the stored details of refusals, and the APIs' errors. Use them for nothing else.
 package wording
 
 import (
@@ -32,7 +34,7 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-//go:embed words phrases
+//go:embed words phrases help.yaml
 var files embed.FS
 
 // English is the code of the default language.

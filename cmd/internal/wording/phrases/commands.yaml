@@ -140,3 +140,8 @@
 'give either a user''s name or --all': '请指定用户名或 --all，两者只能选一个'
 'all users were removed; the admin listener needs no login': '已删除全部用户，管理端口不再需要登录'
 '%s was removed': '已删除用户 %s'
+
+# Invalid arguments and flags.
+'%s accepts only flags': '%s 只接受选项'
+"%w\nSee: %s --help": "命令有误。%w\n参见：%s --help"
+"%w\nUsage: %s\nSee: %s --help": "参数有误。%w\n用法：%s\n参见：%s --help"

@@ -77,6 +77,15 @@ func TerminalLanguage(cmd *cobra.Command) *wording.Language {
 	return cmp.Or(wording.Languages()[string(code)], wording.Languages()[English])
 }
 
+// ScreenLanguage is like TerminalLanguage, but a pipe gets English even with --lang. It serves output
+// that a release printed in English despite that flag.
+func ScreenLanguage(cmd *cobra.Command) *wording.Language {
+	if !IsTerminal(cmd.OutOrStdout()) {
+		return wording.Languages()[English]
+	}
+	return TerminalLanguage(cmd)
+}
+
 // A languageCode is the value of --lang. It also accepts locale names such as zh_CN.UTF-8.
 type languageCode string
 

@@ -1,0 +1,121 @@
+package main
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"smppbridge/cmd/smppctl/internal/cli"
+)
+
+// translatedCommands returns the commands whose help exists in Chinese: "send", the daily commands,
+// and the whole groups of these.
+func translatedCommands(root *cobra.Command) (commands []*cobra.Command) {
+	names := []string{"send"}
+	for _, example := range dailyCommands {
+		names = append(names, strings.Fields(example)[0])
+	}
+	for _, cmd := range root.Commands() {
+		if slices.Contains(names, cmd.Name()) {
+			commands = append(commands, cmd)
+			commands = append(commands, cmd.Commands()...)
+		}
+	}
+	return commands
+}
+
+// addTranslatedHelp makes the translatedCommands show their help in the terminal's language.
+func addTranslatedHelp(root *cobra.Command) {
+	english := root.HelpFunc()
+	root.SetHelpFunc(func(cmd *cobra.Command, args []string) {
+		words := cli.ScreenLanguage(cmd)
+		if root.Flag("lang").Changed { // "help COMMAND --lang zh" does not set the command's own flag.
+			words = cli.ScreenLanguage(root)
+		}
+		if words.Code == cli.English || !slices.Contains(translatedCommands(root), cmd) {
+			english(cmd, args)
+			return
+		}
+		helpPage{cmd.OutOrStdout(), words.Help}.print(cmd)
+	})
+}
+
+// A helpPage prints a translated help. Cobra's template cannot, because pflag adds English words.
+// Like Cobra, it ignores write errors.
+type helpPage struct {
+	out       io.Writer
+	translate func(string) string
+}
+
+func (p helpPage) print(cmd *cobra.Command) {
+	for paragraph := range strings.SplitSeq(cmp.Or(cmd.Long, cmd.Short), "\n\n") {
+		fmt.Fprint(p.out, p.translate(paragraph), "\n\n")
+	}
+	usage := strings.Replace(cmd.UseLine(), "[flags]", p.translate("[flags]"), 1)
+	if cmd.HasAvailableSubCommands() {
+		usage = cmd.CommandPath() + " " + p.translate("[command]")
+	}
+	fmt.Fprintf(p.out, "%s\n  %s\n", p.translate("Usage:"), usage)
+	p.printExamples(cmd)
+	p.printSubcommands(cmd)
+	p.printFlags("Flags:", cmd.LocalFlags())
+	p.printFlags("Global Flags:", cmd.InheritedFlags())
+}
+
+func (p helpPage) printExamples(cmd *cobra.Command) {
+	if !cmd.HasExample() {
+		return
+	}
+	fmt.Fprintf(p.out, "\n%s\n", p.translate("Examples:"))
+	for line := range strings.SplitSeq(cmd.Example, "\n") {
+		if command, comment, found := strings.Cut(line, " # "); found {
+			line = command + " # " + p.translate(comment)
+		}
+		fmt.Fprintln(p.out, line)
+	}
+}
+
+func (p helpPage) printSubcommands(cmd *cobra.Command) {
+	table := cli.NewTable(p.out)
+	for _, sub := range cmd.Commands() {
+		if sub.IsAvailableCommand() {
+			table.Rowf("  %s\t%s", sub.Name(), p.translate(sub.Short))
+		}
+	}
+	p.printTable("Available Commands:", table)
+}
+
+func (p helpPage) printFlags(heading string, flags *pflag.FlagSet) {
+	table := cli.NewTable(p.out)
+	flags.VisitAll(func(f *pflag.Flag) {
+		if f.Hidden {
+			return
+		}
+		short := ""
+		if f.Shorthand != "" {
+			short = "-" + f.Shorthand + ","
+		}
+		value, usage := pflag.UnquoteUsage(f)
+		if f.Name == "help" { // Cobra's sentence differs for each command.
+			usage = "show this help"
+		}
+		usage = p.translate(usage)
+		if !slices.Contains([]string{"", "false", "0", "0s", "[]"}, f.DefValue) {
+			usage += fmt.Sprintf(p.translate("(default %s)"), f.DefValue)
+		}
+		table.Rowf("  %3s --%s %s\t%s", short, f.Name, value, usage)
+	})
+	p.printTable(heading, table)
+}
+
+func (p helpPage) printTable(heading string, table *cli.Table) {
+	if len(table.Rows) > 0 {
+		fmt.Fprintf(p.out, "\n%s\n", p.translate(heading))
+		_ = table.Flush()
+	}
+}
