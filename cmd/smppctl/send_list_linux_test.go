@@ -44,6 +44,7 @@ func TestSendList(t *testing.T) {
 		"corrected text":      (*listRig).correctedText,
 		"days later":          (*listRig).daysLater,
 		"refusals":            (*listRig).refusals,
+		"Chinese":             (*listRig).chinese,
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := &listRig{T: t, node: node, dir: t.TempDir() + "/", ids: map[string]bool{}}
@@ -146,6 +147,38 @@ func (r *listRig) refusals() {
 	r.wantMessages(7)
 	r.write("b.csv", strings.Join(listOfNumbers(1000), "\n"))
 	r.run("--list b.csv --dry-run --text "+strings.Repeat("长", 70), 0, "segments: 2000, cost: 80.00")
+}
+
+func (r *listRig) chinese() {
+	node := *r.node
+	node.t, node.locale = r.T, []string{"LANG=zh_CN.UTF-8"}
+	reader := chineseReader{devNode: &node, reported: map[string]bool{}}
+	var notes strings.Builder
+	node.command = func(args string) *exec.Cmd {
+		cmd := r.node.command("send --list a.csv --text 你好${2} --api " + r.api + " " + args)
+		cmd.Dir, cmd.Stderr = r.dir, &notes
+		return cmd
+	}
+	read := func(args string, want ...string) {
+		notes.Reset()
+		out, _ := node.tryOnTerminal(args, "yes") // Each run has a failure.
+		out += notes.String()
+		reader.judge(args, out)
+		wantParts(r.T, out, want...)
+	}
+	r.write("a.csv", "名单\n手机,姓名\n13800138000,李雷\n1380013800,韩梅\n13800138002,\n")
+	read("", "需要 --account")
+	read("--no-such-flag", "用法：")
+	read("--account test --list none.csv", "无法读取名单")
+	read("--account otp", "第 3 行无法发送")
+	r.node.run("pause account test --refuse")
+	read("--account test --wait 0s", "正在等待：账号已暂停", "剩余 1 条")
+	r.node.run("resume account test")
+	read("--account test", "是否发送 1 条短信？", "已完成 1 / 1", "已受理 1 条")
+	reader.judge("a.failed.csv", r.read("a.failed.csv"))
+	// A pipe stays English, and another language does not send again.
+	r.run("--text 你好${2} --lang zh", 1, "line 5 fails: column 2 is empty", "0 accepted, 1 sent earlier")
+	r.wantMessages(1)
 }
 
 // observe records the message_id of each response. It drops the response to request number

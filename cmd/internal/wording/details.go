@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"smppbridge/bridge/refusal"
+	"smppbridge/smpp"
 	"smppbridge/store/journal/refused"
 )
 
@@ -92,4 +93,22 @@ func (l *Language) RefusalDetail(r refused.Record) string {
 		return ""
 	}
 	return l.Detail(r.Detail)
+}
+
+// SendAnswer translates the field "message" of an answer of the HTTP API. Several reasons share a
+// code, so only that field tells them apart.
+func (l *Language) SendAnswer(code smpp.Status, message string) string {
+	if l.Code == English {
+		return message
+	}
+	for _, r := range refusal.All() {
+		if strings.EqualFold(message+".", r.Sentence) {
+			return l.Text("refusal." + r.Name)
+		}
+	}
+	if detail := l.Detail(message); detail != message {
+		return detail
+	}
+	heading := l.Word("list.answer."+code.String(), l.Text("api_status.other"))
+	return l.Text("api_status.original", heading, message)
 }

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"smppbridge/bridge/template"
+	"smppbridge/smpp"
 )
 
 func TestRefusalDetailsAreTranslated(t *testing.T) {
@@ -30,5 +31,26 @@ func TestRefusalDetailsAreTranslated(t *testing.T) {
 	}
 	if got := en.RefusalDetail(refusedFor("opted_out", "the number has opted out")); got != "" {
 		t.Errorf("detail of an opt-out = %q, want none", got)
+	}
+}
+
+func TestSendAnswer(t *testing.T) {
+	en, zh := wordingFor(t, "en"), wordingFor(t, "zh")
+	for _, c := range []struct {
+		code          smpp.Status
+		message, want string
+	}{
+		{smpp.StatusThrottled, "the account has used up its budget", zh.Text("refusal.budget")},
+		{smpp.StatusBindFail, "account needs TLS", zh.Detail("account needs TLS")},
+		{smpp.StatusInvPaswd, "x", "账号或密码错误。技术详情：x"},
+		{smpp.StatusUnknownErr, "x", "结果未知，短信可能已被受理。技术详情：x"},
+		{9999, "100%", "节点未能完成请求。技术详情：100%"},
+	} {
+		if got := zh.SendAnswer(c.code, c.message); got != c.want {
+			t.Errorf("%q in Chinese = %q, want %q", c.message, got, c.want)
+		}
+		if got := en.SendAnswer(c.code, c.message); got != c.message {
+			t.Errorf("%q in English = %q, want no change", c.message, got)
+		}
 	}
 }

@@ -82,6 +82,8 @@ type headed struct {
 	key string
 }
 
+func (h headed) Unwrap() error { return h.error }
+
 // WithHeading returns an error with the text of err. [Language.Explain] puts the sentence with the
 // given key before that text.
 func WithHeading(key string, err error) error { return headed{err, key} }

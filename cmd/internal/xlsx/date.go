@@ -1,11 +1,12 @@
 package xlsx
 
 import (
-	"errors"
 	"fmt"
 	"math"
 	"strings"
 	"time"
+
+	"smppbridge/configs/textfile"
 )
 
 const (
@@ -16,7 +17,7 @@ const (
 )
 
 // ErrNoDate means that a cell in the format of a date has no day. Excel displays it as 1900/1/0.
-var ErrNoDate = errors.New("the date is 0, which a formula gives for an empty cell; enter the date")
+var ErrNoDate = textfile.Errorf("the date is 0, which a formula gives for an empty cell; enter the date")
 
 func epoch(date1904 bool) time.Time {
 	if date1904 {

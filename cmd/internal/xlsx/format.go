@@ -2,17 +2,18 @@ package xlsx
 
 import (
 	"cmp"
-	"errors"
 	"math"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"unicode"
+
+	"smppbridge/configs/textfile"
 )
 
 // ErrFormat means that this package does not know how Excel displays a cell.
-var ErrFormat = errors.New("the cell's format is not supported; choose another format, or save the sheet as CSV")
+var ErrFormat = textfile.Errorf("the cell's format is not supported; choose another format, or save the sheet as CSV")
 
 // builtIn has the formats that a file only names by number (ECMA-376, part 1, 18.8.30). Those
 // that depend on the region have their Chinese form.

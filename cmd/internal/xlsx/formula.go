@@ -2,14 +2,15 @@ package xlsx
 
 import (
 	"encoding/xml"
-	"errors"
 	"regexp"
 	"strconv"
 	"strings"
+
+	"smppbridge/configs/textfile"
 )
 
 // ErrUncomputed means that the file has only a placeholder for the result of a formula.
-var ErrUncomputed = errors.New("the formula has not been computed; open the file in Excel or WPS, and save it")
+var ErrUncomputed = textfile.Errorf("the formula has not been computed; open the file in Excel or WPS, and save it")
 
 var sheetRecalculates = regexp.MustCompile(`sheetCalcPr\s[^<>]*fullCalcOnLoad=["'](?:1|true)`)
 

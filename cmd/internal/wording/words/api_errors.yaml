@@ -13,6 +13,7 @@ api_error.shared_id: ["several accounts have a message", "多个账号有此编�
 api_error.short_id: ["give the whole message_id", "请输入完整的 message_id。"]
 api_error.no_journal: ["this node has no journal", "本节点未保存短信记录，请使用其他节点或启用 journal.enabled。"]
 api_error.name: ["not in the policy in force", "当前策略中没有该名称，请核对。"]
+api_error.template: ["the account has no such template", "该账号没有这个模板，请核对模板编号。"]
 api_error.pause: ["invalid pause", "无法暂停，请检查对象和方式，或缩短原因。"]
 api_error.role: ["this request needs the role", "您的角色无权执行此操作，请联系管理员。"]
 api_error.limited: ["is limited to these accounts", "您的权限仅限部分账号，无法查看或操作该对象。"]

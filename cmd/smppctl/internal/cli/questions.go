@@ -126,17 +126,17 @@ func InputPassword(cmd *cobra.Command) (string, error) {
 func ReadPassword(r io.Reader) (string, error) {
 	b, err := io.ReadAll(io.LimitReader(r, maxPasswordInput+1))
 	if err != nil {
-		return "", fmt.Errorf("read password: %w", err)
+		return "", textfile.Errorf("read password: %w", err)
 	}
 	password, rest, _ := strings.Cut(credfile.Text(b), "\n")
 	password = strings.TrimSuffix(password, "\r")
 	switch {
 	case password == "" && strings.TrimSpace(rest) == "":
-		return "", errors.New("read password: the input is empty")
+		return "", textfile.Errorf("read password: the input is empty")
 	case len(b) > maxPasswordInput:
-		return "", fmt.Errorf("read password: more than %d bytes", maxPasswordInput)
+		return "", textfile.Errorf("read password: more than %d bytes", maxPasswordInput)
 	case strings.ContainsAny(password, "\x00\r") || strings.TrimSpace(rest) != "":
-		return "", errors.New("read password: it has more than one line, or a NUL")
+		return "", textfile.Errorf("read password: it has more than one line, or a NUL")
 	}
 	return password, nil
 }

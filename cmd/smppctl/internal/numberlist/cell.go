@@ -1,7 +1,6 @@
 package numberlist
 
 import (
-	"errors"
 	"regexp"
 	"strconv"
 	"strings"
@@ -12,11 +11,11 @@ import (
 )
 
 var (
-	errExponent = errors.New("the number is in scientific notation and has lost digits; format the column as text and export it again")
-	errLength   = errors.New("the number has too few or too many digits")
-	errNoNumber = errors.New("this is not a mobile number; write a number of another country with + and its country code")
-	errTrailing = errors.New("it is unclear whether the last digits belong to the number; remove the spaces, or put a comma after the number")
-	errUnclear  = errors.New("it is unclear which values are phone numbers; write them with + and their country code")
+	errExponent = textfile.Errorf("the number is in scientific notation and has lost digits; format the column as text and export it again")
+	errLength   = textfile.Errorf("the number has too few or too many digits")
+	errNoNumber = textfile.Errorf("this is not a mobile number; write a number of another country with + and its country code")
+	errTrailing = textfile.Errorf("it is unclear whether the last digits belong to the number; remove the spaces, or put a comma after the number")
+	errUnclear  = textfile.Errorf("it is unclear which values are phone numbers; write them with + and their country code")
 )
 
 var (

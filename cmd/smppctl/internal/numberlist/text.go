@@ -3,7 +3,6 @@ package numberlist
 import (
 	"encoding/csv"
 	"errors"
-	"fmt"
 	"io"
 	"regexp"
 	"strings"
@@ -48,7 +47,7 @@ func eachRecord(text, country string, add func(line int, fields []string)) error
 	r := csv.NewReader(strings.NewReader(text))
 	r.Comma, r.FieldsPerRecord, r.LazyQuotes = findDelimiter(text), -1, true
 	if strings.Count(text, string(r.Comma))+strings.Count(text, "\n") > maxTextCells {
-		return errors.New("the file has more than 50 million cells; split it, or remove the columns that are not needed")
+		return textfile.Errorf("the file has more than 50 million cells; split it, or remove the columns that are not needed")
 	}
 	r.TrimLeadingSpace = r.Comma != '\t'
 	for {
@@ -69,7 +68,7 @@ func eachRecord(text, country string, add func(line int, fields []string)) error
 			}
 			open := strings.ContainsRune(rest, r.Comma) || !readCell(first, country).certain
 			if open && !readCell(rest, country).isText() {
-				return fmt.Errorf("line %d: a quoted field continues into the next lines and hides their phone numbers; add the closing quote", line)
+				return textfile.Errorf("line %d: a quoted field continues into the next lines and hides their phone numbers; add the closing quote", line)
 			}
 		}
 		add(line, fields)
@@ -92,7 +91,7 @@ func decode(data []byte) (string, error) {
 		return text, err
 	}
 	if strings.Contains(text, "**") {
-		return "", errors.New("the numbers are masked; print the list with --unmasked")
+		return "", textfile.Errorf("the numbers are masked; print the list with --unmasked")
 	}
 	return firstDigits.ReplaceAllStringFunc(listHeader.ReplaceAllString(text, ""), func(number string) string {
 		if provider.IsMainlandMobile(strings.TrimSpace(number)) {

@@ -1,14 +1,17 @@
 package sendcmd
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"time"
 
 	"github.com/spf13/cobra"
 
+	"smppbridge/cmd/internal/wording"
 	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/cmd/smppctl/internal/sendlist"
+	"smppbridge/configs/textfile"
 )
 
 const listHelp = `
@@ -47,34 +50,40 @@ func addListMode(cmd *cobra.Command, send *sendFlags) {
 		cmd.MarkFlagsMutuallyExclusive("list", name)
 	}
 	cmd.Long += listHelp
-	cmd.PreRun = func(cmd *cobra.Command, _ []string) { // With --list, --phone and --text are not required. Cobra checks required flags after PreRun.
+	// With --list, --phone and --text are not required. Cobra checks required flags after PreRunE.
+	cmd.PreRunE = func(cmd *cobra.Command, _ []string) error {
 		if f.File == "" {
-			return
+			return nil
 		}
 		for _, name := range []string{"phone", "text"} {
 			cli.Must(flags.SetAnnotation(name, cobra.BashCompOneRequiredFlag, []string{"false"}))
 		}
 		f.Account, f.Text, f.Admin, f.Wait, f.Now = send.systemID, send.text, send.node, send.wait, time.Now
 		cmd.RunE = func(cmd *cobra.Command, _ []string) error { return runSendList(cmd, f, send) }
+		if err := cmp.Or(cmd.ValidateRequiredFlags(), cmd.ValidateFlagGroups()); err != nil {
+			return wording.WithHeading("list.wrong_flags", err)
+		}
+		return nil
 	}
 }
 
 func runSendList(cmd *cobra.Command, f listFlags, send *sendFlags) (err error) {
 	switch {
 	case (f.Text == "") == (f.Template == ""):
-		return errors.New("--list needs either --template or --text; for a column of whole texts, use --text '${HEADER}'")
+		return textfile.Errorf("--list needs either --template or --text; for a column of whole texts, use --text '${HEADER}'")
 	case f.File == "-":
-		return errors.New("--list needs a file, because the progress is saved next to it")
+		return textfile.Errorf("--list needs a file, because the progress is saved next to it")
 	case f.Column < 0:
-		return errors.New("--column: the first column is 1")
+		return textfile.Errorf("--column: the first column is 1")
 	}
 	if f.Password, err = send.password(); err != nil && !f.dryRun {
 		return err
 	}
 	data, err := cli.ReadInputFile(cmd, f.File)
 	if err != nil {
-		return err
+		return wording.WithHeading("list.unreadable", err)
 	}
+	f.Words = cli.ScreenLanguage(cmd)
 	list, err := sendlist.Open(cmd.Context(), data, f.Options)
 	if err != nil {
 		return err
@@ -84,8 +93,9 @@ func runSendList(cmd *cobra.Command, f listFlags, send *sendFlags) (err error) {
 	if list.PrintPreview(out); f.dryRun {
 		return nil
 	}
-	if n := list.Pending(); n > 0 && !f.yes && !cli.Confirm(cmd, fmt.Sprintf("Send %s?", cli.Noun("message").Count(n))) {
-		return errors.New("nothing was sent; answer yes, or use --yes")
+	question := f.Words.Text("list.question", fmt.Sprint(list.Pending())) + f.Words.Sprintf(cli.ConfirmHint)
+	if list.Pending() > 0 && !f.yes && !cli.PromptForYes(cmd, question) {
+		return textfile.Errorf("nothing was sent; answer yes, or use --yes")
 	}
 	cli.FinishAfterInterrupt(cmd.Context())
 	return errors.Join(list.Send(cmd.Context(), cmd.ErrOrStderr()), list.Finish(out))

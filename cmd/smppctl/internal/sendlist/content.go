@@ -4,8 +4,6 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"errors"
-	"fmt"
 	"regexp"
 	"slices"
 	"strconv"
@@ -29,7 +27,7 @@ func (l *List) buildMessages(variables []string) (err error) {
 	}
 	for name := range l.opts.Vars {
 		if !slices.Contains(variables, name) {
-			return fmt.Errorf("--var %s: the message has only the variables %q", name, variables)
+			return textfile.Errorf("--var %s: the message has only the variables %q", name, variables)
 		}
 	}
 	columns := make([]int, len(variables))
@@ -67,13 +65,13 @@ func (l *List) findColumn(variable string) (column int, err error) {
 			continue
 		}
 		if column != 0 {
-			return 0, fmt.Errorf("columns %d and %d are both named %q; choose one with --var %s=NUMBER", column, i+1, name, variable)
+			return 0, textfile.Errorf("columns %d and %d are both named %q; choose one with --var %s=NUMBER", column, i+1, name, variable)
 		}
 		column = i + 1
 	}
 	number, _ := strconv.Atoi(name) // 0 for a non-numeric name
 	if column = cmp.Or(column, number); column < 1 {
-		return 0, fmt.Errorf("the header %q has no column %q; choose one with --var %s=COLUMN", l.records.Header, name, variable)
+		return 0, textfile.Errorf("the header %q has no column %q; choose one with --var %s=COLUMN", l.records.Header, name, variable)
 	}
 	return column, nil
 }
@@ -86,7 +84,7 @@ func (l *List) previewMessages(ctx context.Context) error {
 		for size := 0; len(rest) > 0 && size < batchBytes; rest = rest[1:] {
 			encoded, _ := json.Marshal(rest[0].message) // encoding strings cannot fail
 			if len(encoded) > batchBytes {
-				rest[0].fail(errors.New("the text is too long"))
+				rest[0].fail(textfile.Errorf("the text is too long"))
 				continue
 			}
 			batch, size = append(batch, rest[0]), size+len(encoded)+1
@@ -97,7 +95,7 @@ func (l *List) previewMessages(ctx context.Context) error {
 		}
 		for i, n := range batch {
 			if n.preview = p.Messages[i]; n.preview.Refused != "" {
-				n.fail(errors.New(n.preview.Refused))
+				n.fail(textfile.Errorf("%s", l.words().Detail(n.preview.Refused)))
 			}
 		}
 	}
@@ -110,10 +108,10 @@ func (l *List) explain(ctx context.Context, lines []*line) (p adminapi.Preview, 
 		req.Messages = append(req.Messages, n.message)
 	}
 	if p, err = adminapi.PreviewMessages.Call(ctx, l.opts.Admin, req, nil); err != nil {
-		return p, fmt.Errorf("check the list: %w", err)
+		return p, textfile.Errorf("check the list: %w", err)
 	}
 	if len(p.Messages) != len(lines) {
-		return p, fmt.Errorf("check the list: the node returned %d of %d messages", len(p.Messages), len(lines))
+		return p, textfile.Errorf("check the list: the node returned %d of %d messages", len(p.Messages), len(lines))
 	}
 	return p, nil
 }

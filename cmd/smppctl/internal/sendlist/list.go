@@ -1,16 +1,17 @@
 package sendlist
 
 import (
+	"cmp"
 	"context"
-	"errors"
-	"fmt"
 	"path/filepath"
 	"slices"
 	"strings"
 	"time"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/wording"
 	"smppbridge/cmd/smppctl/internal/numberlist"
+	"smppbridge/configs/textfile"
 )
 
 // Options describe a file of recipients and the message to send to them.
@@ -31,6 +32,8 @@ type Options struct {
 	Admin             adminapi.Client
 	Wait              time.Duration // how long Send keeps trying without progress
 	Now               func() time.Time
+
+	Words *wording.Language // nil means English
 }
 
 // A List holds the checked lines of a recipient file, ready for sending.
@@ -64,8 +67,8 @@ type line struct {
 func (n *line) fail(err error) { n.state, n.Err = failed, err }
 
 var (
-	errOtherText = errors.New("the number has another text in this round; see --each-line and --round")
-	errUnknown   = errors.New("the message may have been sent; check with smppctl find --phone")
+	errOtherText = textfile.Errorf("the number has another text in this round; see --each-line and --round")
+	errUnknown   = textfile.Errorf("the message may have been sent; check with smppctl find --phone")
 )
 
 // Open parses data, the content of opts.File. It asks the smppbridge node to check each line's
@@ -78,11 +81,11 @@ func Open(ctx context.Context, data []byte, opts Options) (*List, error) {
 	}
 	l.records, err = numberlist.ReadRecords(data, numberlist.Options{CountryCode: account.CountryCode, Columns: []int{opts.Column}, Sheet: opts.Sheet})
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w", opts.File, err)
+		return nil, textfile.Errorf("%s: %w", opts.File, err)
 	}
 	restoreFailures(l.records)
 	if err := l.buildMessages(account.Variables); err != nil {
-		return nil, fmt.Errorf("%s: %w", opts.File, err)
+		return nil, textfile.Errorf("%s: %w", opts.File, err)
 	}
 	if err := l.previewMessages(ctx); err != nil {
 		return nil, err
@@ -91,7 +94,7 @@ func Open(ctx context.Context, data []byte, opts Options) (*List, error) {
 		l.opts.Progress = l.stem() + ".progress"
 	}
 	if l.progress, err = openProgress(l.opts.Progress, opts.Round); err != nil {
-		return nil, fmt.Errorf("progress file %s: %w", l.opts.Progress, err)
+		return nil, textfile.Errorf("progress file %s: %w", l.opts.Progress, err)
 	}
 	l.applyProgress()
 	return l, nil
@@ -102,6 +105,10 @@ func (l *List) Close() error { return l.progress.file.Close() }
 
 // Pending returns the number of lines that still have to be sent.
 func (l *List) Pending() int { return l.counts()[pending] }
+
+func (l *List) words() *wording.Language {
+	return cmp.Or(l.opts.Words, wording.Languages()[wording.English])
+}
 
 // stem returns the list's path without the extension and without the suffix ".failed".
 func (l *List) stem() string {

@@ -8,12 +8,13 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"io"
 	"os"
 	"slices"
 	"sync"
 	"syscall"
+
+	"smppbridge/configs/textfile"
 )
 
 // These are the states of an entry.
@@ -62,7 +63,7 @@ func openProgress(path, round string) (*progress, error) {
 	p := &progress{file: file, round: "first", byNumber: map[string][]entry{}}
 	switch err = syscall.Flock(int(file.Fd()), syscall.LOCK_EX|syscall.LOCK_NB); {
 	case errors.Is(err, syscall.EWOULDBLOCK):
-		err = errors.New("another smppctl is sending this list")
+		err = textfile.Errorf("another smppctl is sending this list")
 	case err == nil:
 		err = p.load()
 	}
@@ -86,7 +87,7 @@ func (p *progress) load() error {
 		}
 		var e entry
 		if json.Unmarshal(b, &e) != nil || !slices.Contains([]string{stateStarted, stateAccepted, stateOtherText, stateNotSent}, e.State) {
-			return fmt.Errorf("line %d is damaged, so it is unknown which messages were sent", line)
+			return textfile.Errorf("line %d is damaged, so it is unknown which messages were sent", line)
 		}
 		entries := slices.DeleteFunc(p.byNumber[e.Number], func(old entry) bool { return old.Ref == e.Ref })
 		if e.State != stateNotSent {

@@ -11,7 +11,9 @@ import (
 	"smppbridge/bridge/billing"
 	"smppbridge/bridge/provider"
 	"smppbridge/cmd/internal/spreadsheet"
+	"smppbridge/cmd/internal/wording"
 	"smppbridge/cmd/smppctl/internal/numberlist"
+	"smppbridge/configs/textfile"
 )
 
 // Input lines that were not sent are written to a CSV file, NAME.failed.csv. That file has an
@@ -33,15 +35,16 @@ func (l *List) counts() (counts [lineStates]int) {
 // PrintPreview prints the first invalid lines, three example messages, and the cost of all
 // unsent messages.
 func (l *List) PrintPreview(out io.Writer) {
-	fmt.Fprintf(out, "round %q: %d lines, numbers in column %d\n", l.progress.round, len(l.lines), l.records.Column)
+	words := l.words()
+	fmt.Fprintln(out, words.Sprintf("round %q: %d lines, numbers in column %d", l.progress.round, len(l.lines), l.records.Column))
 	if r := l.records; r.Sheet != "" {
-		fmt.Fprintf(out, "sheet %q: %d hidden or filtered rows left out\n", r.Sheet, r.HiddenRows)
+		fmt.Fprintln(out, words.Sprintf("sheet %q: %d hidden or filtered rows left out", r.Sheet, r.HiddenRows))
 	}
 	if names := l.records.HiddenSheets; len(names) > 0 {
-		fmt.Fprintf(out, "hidden sheets, not read: %q\n", names)
+		fmt.Fprintln(out, words.Sprintf("hidden sheets, not read: %q", names))
 	}
 	if s := l.records.Skipped; len(s) > 0 {
-		fmt.Fprintf(out, "titles, totals and comments: %d skipped, starting with lines %v\n", len(s), s[:min(len(s), shownLines)])
+		fmt.Fprintln(out, words.Sprintf("titles, totals and comments: %d skipped, starting with lines %v", len(s), s[:min(len(s), shownLines)]))
 	}
 	var shown [lineStates]int
 	var cost billing.Amount
@@ -49,32 +52,34 @@ func (l *List) PrintPreview(out io.Writer) {
 	for _, n := range l.lines {
 		switch shown[n.state]++; {
 		case n.state == failed && shown[failed] <= shownLines:
-			fmt.Fprintf(out, "line %d fails: %v\n", n.Line, n.Err)
+			fmt.Fprintln(out, words.Sprintf("line %d fails: %v", n.Line, n.Err))
 		case n.state == pending:
 			cost, segments = cost+n.preview.Cost, segments+n.preview.Segments
 			if shown[pending] <= examples {
-				fmt.Fprintf(out, "line %d to %s: %q\n", n.Line, provider.MaskNumber(n.preview.Phone), n.preview.Text)
+				fmt.Fprintln(out, words.Sprintf("line %d to %s: %q", n.Line, provider.MaskNumber(n.preview.Phone), n.preview.Text))
 			}
 		}
 	}
 	price := cost.String()
 	if cost == 0 && segments > 0 {
-		price = "unknown (the class has no price)"
+		price = words.Sprintf("unknown (the class has no price)")
 	}
-	fmt.Fprintf(out, "to send: %d, segments: %d, cost: %s\n", shown[pending], segments, price)
-	fmt.Fprintf(out, "left out: %d sent earlier, %d duplicates, %d failures\n", shown[sentEarlier], shown[duplicate], shown[failed])
+	fmt.Fprintln(out, words.Sprintf("to send: %d, segments: %d, cost: %s", shown[pending], segments, price))
+	fmt.Fprintln(out, words.Sprintf("left out: %d sent earlier, %d duplicates, %d failures", shown[sentEarlier], shown[duplicate], shown[failed]))
 	if shown[sentEarlier] > 0 {
-		fmt.Fprintln(out, "To send to all numbers again, choose a new name with --round.")
+		fmt.Fprintln(out, words.Sprintf("To send to all numbers again, choose a new name with --round."))
 	}
 }
 
 // Finish prints the summary and writes the unsent lines to NAME.failed.csv. It returns an error
 // if any line has failed or is still pending.
 func (l *List) Finish(out io.Writer) error {
+	words := l.words()
 	c, path := l.counts(), l.stem()+".failed.csv"
-	fmt.Fprintf(out, "%d accepted, %d sent earlier, %d duplicates, %d failed, %d remaining\n", c[accepted], c[sentEarlier], c[duplicate], c[failed], c[pending])
+	fmt.Fprintln(out, words.Sprintf("%d accepted, %d sent earlier, %d duplicates, %d failed, %d remaining",
+		c[accepted], c[sentEarlier], c[duplicate], c[failed], c[pending]))
 	if c[pending] > 0 {
-		fmt.Fprintln(out, "Run the same command to continue.")
+		fmt.Fprintln(out, words.Sprintf("Run the same command to continue."))
 	}
 	if c[failed]+c[pending] == 0 {
 		if path == l.opts.File {
@@ -88,9 +93,9 @@ func (l *List) Finish(out io.Writer) error {
 	// Write to a temporary file first. The existing file at path may be the input of this run,
 	// so a failed write must not destroy it.
 	if err := os.WriteFile(path+".tmp", l.failures(), 0o600); err != nil {
-		return err
+		return wording.WithHeading("list.no_failures_file", err)
 	}
-	return cmp.Or(os.Rename(path+".tmp", path), fmt.Errorf("%d of %d lines failed or remain; they are in %s", c[failed]+c[pending], len(l.lines), path))
+	return cmp.Or(os.Rename(path+".tmp", path), textfile.Errorf("%d of %d lines failed or remain; they are in %s", c[failed]+c[pending], len(l.lines), path))
 }
 
 // failures returns the failed and pending lines as CSV. All columns keep their positions.
@@ -117,9 +122,9 @@ func (l *List) failures() []byte {
 		if n.state != failed && n.state != pending {
 			continue
 		}
-		reason := fmt.Sprintf("line %d: %v", n.Line, cmp.Or(n.Err, errors.New("sending was stopped")))
+		reason := l.words().Sprintf("line %d: %v", n.Line, cmp.Or(n.Err, textfile.Errorf("sending was stopped")))
 		if n.entry.State == stateStarted && !errors.Is(n.Err, errUnknown) {
-			reason += "; " + errUnknown.Error()
+			reason += l.words().Text("list.also", l.words().Explain(errUnknown))
 		}
 		add(n.Values, reason)
 	}

@@ -17,6 +17,10 @@ import (
 	"time"
 
 	"golang.org/x/sync/errgroup"
+
+	"smppbridge/cmd/internal/wording"
+	"smppbridge/configs/textfile"
+	"smppbridge/smpp"
 )
 
 const (
@@ -84,7 +88,7 @@ func (s *sender) sendLine(ctx context.Context, n *line) error {
 		case <-time.After(max(a.retryAfter, time.Second)):
 		}
 	}
-	return errors.New("interrupted")
+	return textfile.Errorf("interrupted")
 }
 
 // showProgress prints the progress at most every two seconds, and after the last message. It
@@ -94,13 +98,13 @@ func (s *sender) showProgress(n *line, a answer) time.Duration {
 	defer s.mu.Unlock()
 	now, note := s.opts.Now(), ""
 	if n.state == pending {
-		note = "; waiting: " + a.err.Error()
+		note = s.words().Sprintf("; waiting: %v", a.err)
 	} else {
 		s.done, s.finished = s.done+1, now
 	}
 	if now.Sub(s.printed) >= 2*time.Second || s.done == s.total {
 		s.printed = now
-		fmt.Fprintf(s.out, "%d of %d done%s\n", s.done, s.total, note)
+		fmt.Fprintln(s.out, s.words().Sprintf("%d of %d done%s", s.done, s.total, note))
 	}
 	return now.Sub(s.finished)
 }
@@ -116,7 +120,7 @@ func (s *sender) attempt(ctx context.Context, n *line) (a answer, err error) {
 		return a, nil
 	}
 	if err := s.progress.record(&n.entry, stateStarted); err != nil {
-		return a, err
+		return a, wording.WithHeading("list.no_progress_file", err)
 	}
 	switch a = s.post(ctx, n); {
 	case a.unknown:
@@ -150,14 +154,14 @@ type answer struct {
 func (s *sender) post(ctx context.Context, n *line) answer {
 	req, err := s.newRequest(ctx, n)
 	if err != nil {
-		return answer{err: fmt.Errorf("--api: %w", err)}
+		return answer{err: textfile.Errorf("--api: %w", err)}
 	}
 	resp, err := s.client.Do(req)
 	if err != nil {
 		op, ok := errors.AsType[*net.OpError](err)
 		_, untrusted := errors.AsType[*tls.CertificateVerificationError](err)
 		notSent := untrusted || ok && op.Op == "dial"
-		return answer{unknown: !notSent, err: fmt.Errorf("--api: %w", err)}
+		return answer{unknown: !notSent, err: textfile.Errorf("--api: %w", err)}
 	}
 	defer resp.Body.Close()
 	var body struct {
@@ -165,11 +169,12 @@ func (s *sender) post(ctx context.Context, n *line) answer {
 		Message string `json:"message"`
 	}
 	if json.NewDecoder(io.LimitReader(resp.Body, 1<<20)).Decode(&body) != nil || body.Code == nil {
-		return answer{unknown: true, err: fmt.Errorf("--api: the answer (%s) is not from the HTTP API", resp.Status)}
+		return answer{unknown: true, err: textfile.Errorf("--api: the answer (%s) is not from the HTTP API", resp.Status)}
 	}
+	message := s.words().SendAnswer(smpp.Status(*body.Code), body.Message)
 	seconds, _ := strconv.Atoi(resp.Header.Get("Retry-After")) // 0 if the header is missing
 	return answer{status: resp.StatusCode, unknown: resp.StatusCode >= 500 && resp.StatusCode != http.StatusServiceUnavailable,
-		retryAfter: time.Duration(seconds) * time.Second, err: fmt.Errorf("%s (code %d)", body.Message, *body.Code)}
+		retryAfter: time.Duration(seconds) * time.Second, err: textfile.Errorf("%s (code %d)", message, *body.Code)}
 }
 
 func (s *sender) newRequest(ctx context.Context, n *line) (*http.Request, error) {
