@@ -50,7 +50,7 @@
 'List all accounts, or explain one: why it is throttled, and what its client does wrong. The figures cover the whole cluster. You can send the command to any node.': |-
   列出全部账号，或分析某个账号：为什么被限流，客户端哪里有问题。
   数据涵盖整个集群，可对任意节点执行。
-'STATE "paused", "dry_run", or the reasons that refuse submits at the moment. On a terminal, also the worst of the account''s problems, as in "smppctl problems". Otherwise it is "ok". RATE the allowed messages per second QUOTA today''s accepted messages, and the daily quota WINDOW the messages without a final state, and their limit OUTBOX the receipts and incoming messages that wait for the client REFUSED the refused submits of the last 24 hours. A terminal omits those that are intended, or that the client should retry. A pipe, or a node without a journal, counts all since each node''s start PROBLEM the most frequent reason of refused submits, refused binds, failed deliver_sm and failed webhooks': |2-
+'STATE "paused", "dry_run", or the reasons that refuse submits at the moment. On a terminal, also the worst of the account''s problems, as in "smppctl problems". Otherwise it is "ok". RATE the allowed messages per second QUOTA today''s accepted messages, and the daily quota WINDOW the messages without a final state, and their limit OUTBOX the receipts and incoming messages that wait for the client REFUSED the refused submits of the last 24 hours. A terminal omits those that are intended, or that the client should retry. A pipe, or a node without a journal, counts all since each node''s start. PROBLEM the most frequent reason of refused submits, refused binds, failed deliver_sm and failed webhooks': |2-
     状态      已暂停、dry_run，或当前拒绝提交的原因。终端上还会显示该账号
               最严重的问题（同 smppctl problems）。都没有则为正常。
     速率      每秒允许的条数
