@@ -63,12 +63,26 @@ func newWriter(out io.Writer, enc encoding.Encoding, paths []string) *writer {
 	var pairs []string
 	for _, path := range paths {
 		for name := range strings.SplitSeq(path, "/") {
-			if text := decodeArgument(enc, name); text != name && len(name) >= shortest {
-				pairs = append(pairs, name, text)
+			// A command may name its own files after the stem, as in NAME.failed.csv.
+			for _, part := range stems(name) {
+				if text := decodeArgument(enc, part); text != part && len(part) >= shortest {
+					pairs = append(pairs, part, text)
+				}
 			}
 		}
 	}
 	return &writer{out: out, enc: enc, paths: strings.NewReplacer(pairs...)}
+}
+
+// stems returns a file's name, and its beginnings that end with a dot. The longest comes first.
+func stems(name string) []string {
+	list := []string{name}
+	for i := len(name) - 1; i > 0; i-- {
+		if name[i] == '.' {
+			list = append(list, name[:i+1])
+		}
+	}
+	return list
 }
 
 func (w *writer) Write(p []byte) (int, error) {

@@ -101,6 +101,15 @@ func TestOutputSurvivesSplitAndMissingCharacters(t *testing.T) {
 	}
 }
 
+func TestDerivedFileNamesAreDecoded(t *testing.T) {
+	for typed, want := range map[string]string{"名单.csv": "名单.failed.csv", "1.5名单.failed.csv": "1.5名单.progress"} {
+		w := newWriter(nil, gbk, []string{encoded(t, gbk, typed)})
+		if got := DecodePaths(w, encoded(t, gbk, want)); got != want {
+			t.Errorf("with the argument %s, got %q, want %q", typed, got, want)
+		}
+	}
+}
+
 func TestAmbiguousArgumentIsNamed(t *testing.T) {
 	var out strings.Builder
 	args := []string{"send", "--text=3¥", "--password=é", "验证码", encoded(t, simplifiedchinese.GBK, "25°C")}
