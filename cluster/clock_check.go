@@ -176,6 +176,9 @@ func (c *checkedClock) judge(e clockEvidence) {
 
 // judgeAloneLocked decides whether to accept a clock jump when neither the API nor NTP knows
 // the time.
+//
+// A jump forward is accepted at once if a majority agrees. So is one at the start, if there is no route
+// to Alibaba Cloud, or if an endpoint accepts the connection but gives no Date in time.
 func (c *checkedClock) judgeAloneLocked(e clockEvidence) {
 	d := c.doubt
 	d.asked = true

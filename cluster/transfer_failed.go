@@ -18,6 +18,8 @@ const transferRetryDelay = time.Second
 // Raft takes no writes during a transfer. In raft 1.7.3, a second transfer to a voter whose
 // replication is stuck even blocks them beyond its timeout, until the replication goes on. If the
 // term ends first, that transfer may never end (transfer_stuck.go).
+//
+// A leader that stops or is removed cannot choose to stay, so it keeps trying, under the same conditions.
 type failedTransfers struct {
 	mu   sync.Mutex
 	last map[raft.ServerID]failedTransfer // guarded by mu

@@ -15,6 +15,9 @@ const trustFor = time.Second
 // A caution limits the risky calls of a route that has not just answered. A call is risky if its
 // message cannot be resent. The circuit alone does not protect such messages: a whole burst is in
 // flight before its first call fails.
+//
+// An answered query does not lift the caution. A held message may take a route of the same priority,
+// but a lower one only when the circuit opens.
 type caution struct {
 	answeredAt time.Time // when a call was last answered or confirmed
 	running    int       // risky calls in flight

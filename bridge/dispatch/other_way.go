@@ -67,6 +67,9 @@ func (c *call) failed(a *provider.Answer) bool { return a.Outage || c.lost }
 
 // judge sets the verdict of a call. It needs the provider's own answer: a refusal that we doubt
 // shows that the route works.
+//
+// A refused batch is no failure: five lists with a bad number are no outage. A new leader knows a
+// message that was moving only by its err. Without another way, the next rejection ends that message.
 func (l *leadership) judge(c *call, id store.AttemptID, a *provider.Answer) {
 	c.mayMove = routeMayBeAtFault(a) && !l.isPromotion(c) && !l.wasInPartlySentBatch(c, a)
 	s := l.routes
@@ -143,6 +146,8 @@ func (p *plannedMessage) offersOptOut() bool {
 
 // isDetour reports whether the call's messages can return to another route that has only retried them.
 // That route need not be usable now.
+//
+// A rejection that may be the spare's fault then does not end them, but lengthens their backoff.
 func (c *call) isDetour() bool {
 	p := &c.members[0]
 	for r := range p.routes.All() {

@@ -24,6 +24,8 @@ const (
 
 // pingRoutes starts the pings that are due. They may overlap, so that a ping that hangs does not
 // delay the recovery, and a slow answer still counts.
+//
+// The open period has no pings, and no answered query shortens it.
 func (l *leadership) pingRoutes(ctx context.Context, pol *policy.Policy) {
 	for _, r := range pol.Routes {
 		if !l.routes.claimPing(r) {

@@ -15,6 +15,10 @@ const maxSuspects = 10_000
 
 // suspects holds what may have caused the internal errors of a provider, if that was not the route.
 // The values number the failed calls, and name the latest.
+//
+// An internal error counts if its class in the policy's "outcomes" is uncertain or retry.
+//
+// Messages behind a long list with a failing template, in the same account and lane, go at about two in 5 s.
 type suspects struct {
 	// A phone stays until a call to it is accepted. Its value is 0 if it has failed only in batches.
 	phones map[string]uint64
@@ -105,6 +109,10 @@ func (a suspicion) before(b suspicion) bool {
 
 // suspicionOf returns the latest failures of p's phone and template on route r, and whether p must wait
 // before it may probe that route.
+//
+// During the open period, p may probe if it has no other route, its template has not failed since the
+// last accepted call, and its phone has not failed alone. A phone's first failure looks like the outage,
+// so as a probe it makes its template wait for one more period.
 func (s *routeStates) suspicionOf(p *plannedMessage, r *policy.Route) (k suspicion, rests bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

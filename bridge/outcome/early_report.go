@@ -29,6 +29,8 @@ const (
 )
 
 // adoptEarly matches early reports with their messages while this node leads.
+//
+// During a change of leader, a report without an OutId can wait 10 s for the scan of older reports.
 func (o *Outcomes) adoptEarly(ctx context.Context) error {
 	seen, n := uint64(0), 0 // a new leader starts at the oldest report
 	// Every tenth scan records its position in marks. The oldest position comes first.

@@ -63,6 +63,10 @@ func (a *Account) resemblance(set *template.Set, text string) template.Resemblan
 // bypassedRules returns the class whose rules a text would bypass with the fallback template, or
 // "". A promotion would be sent regardless of opt-outs and sending hours. A one-time code would
 // not expire quickly.
+//
+// A promotion has an opt-out notice. A one-time code has a code, and a word such as 验证码 or an ending
+// such as 分钟内有效. Half of the wording of the nearest template, if that is of the class, can stand
+// in for the notice or the word.
 func (a *Account) bypassedRules(like template.Resemblance) (class string) {
 	promotion, code := like.OptOut, like.OneTimeCode
 	if nearest := a.templateByCode[like.Code]; like.Close {

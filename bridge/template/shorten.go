@@ -26,6 +26,9 @@ const (
 // Do not let that Set choose among templates: it may cut off the fixed words of a better one, such
 // as a "not". Ask s first, and then Shortening(nil). That Set takes all free text whole, whatever its
 // length and characters, and so finds the template to which a text belongs.
+//
+// A chosen variable loses its addresses even if its kind is "free". An IPv6 address alone is no reason
+// to shorten, but it is taken out of a value that is shortened.
 func (s *Set) Shortening(chosen func(code, variable string) bool) *Set {
 	if chosen == nil {
 		return s.withoutLimits()
