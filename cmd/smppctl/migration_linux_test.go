@@ -61,6 +61,46 @@ func TestMigrationPage(t *testing.T) {
 	if got, reworded := sent[6], m.sim.Applications()[4].Template; got.Template != reworded || got.Params != `{"amount":"35.50"}` {
 		t.Errorf("last message = %+v, want the template %s with the amount 35.50", got, reworded)
 	}
+	m.checkOldProviderSendsTheRest(sent[6].Template)
+}
+
+// onlyAlibaba is the policy that the example in move.md extends.
+const onlyAlibaba = `signatures: [青禾书店]
+templates:
+  - {code: %s, class: notice, text: "退款${amount}元已原路退回，如有疑问请联系客服。"}
+routes:
+  - {name: alibaba, endpoint: "127.0.0.1:18080", plain: true}
+accounts:
+  - system_id: shop
+    password_hash: %q
+    sign_name: 青禾书店
+`
+
+// checkOldProviderSendsTheRest applies the example in move.md to the running node.
+func (m *migration) checkOldProviderSendsTheRest(refundTemplate string) {
+	policy := fmt.Sprintf(m.addresses.Replace(onlyAlibaba), refundTemplate, daemontest.HashOf(m.t, "secret"))
+	m.check(os.WriteFile(filepath.Join(m.dir, "policy.yaml"), []byte(policy), 0o600))
+	_, section, _ := strings.Cut(m.readWithAddresses("../manual/en/move.md"), `<a id="old-provider">`)
+	section, _, _ = strings.Cut(section, "\n## ")
+	for _, s := range pageSteps(m.t, section) {
+		m.editPolicy(s)
+	}
+	m.run(pageStep{command: "smppctl policy apply policy.yaml --yes"})
+
+	send := m.addresses.Replace("SMPP_PASSWORD=secret smppctl send --addr 127.0.0.1:2775 --account shop --phone 13900139000 --text ")
+	before := len(m.sim.Ledger())
+	// Two routes that can send a template take turns, so each kind of text is sent twice.
+	for _, text := range []string{
+		"退款1元已原路退回，如有疑问请联系客服。",
+		"退款2元已原路退回，如有疑问请联系客服。",
+		"门店停电，今日暂停营业。",
+		"支付验证码771234，请勿告知他人。",
+	} {
+		m.run(pageStep{command: send + text, output: []string{"stat=DELIVRD err=000"}})
+	}
+	if got := len(m.sim.Ledger()) - before; got != 2 {
+		m.t.Errorf("messages sent by the simulator = %d, want the 2 refunds", got)
+	}
 }
 
 const (
@@ -96,7 +136,8 @@ func newMigration(t *testing.T) *migration {
 	m := &migration{t: t, check: smsc.check, dir: t.TempDir()}
 	smppAddr, admin, callback := m.reservePort(), m.reservePort(), m.reservePort()
 	_, centrePort, _ := strings.Cut(smsc.addrs["SMPP"], ":")
-	m.addresses = strings.NewReplacer("127.0.0.1:18080", m.startSimulator(), "127.0.0.1:2775", smppAddr, "port = 2776", "port = "+centrePort)
+	m.addresses = strings.NewReplacer("127.0.0.1:18080", m.startSimulator(), "127.0.0.1:2775", smppAddr,
+		"port = 2776", "port = "+centrePort, "smsc.example.com:2775", smsc.addrs["SMPP"])
 	m.reportURL = "http://" + callback + "/callback/" + migrationSecret + "/smsreport"
 	m.env = []string{"PATH=" + filepath.Dir(daemontest.Program(t, "smppbridged")) + ":" + os.Getenv("PATH"), "HOME=" + m.dir, cli.HTTPEnv + "=" + admin}
 	for name, content := range map[string]string{
