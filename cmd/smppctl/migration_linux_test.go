@@ -55,13 +55,13 @@ func TestMigrationPage(t *testing.T) {
 		t.Fatalf("API calls that request approval = %v, want %v", calls, want)
 	}
 	sent := m.sim.Ledger()
-	if len(sent) != 7 {
-		t.Fatalf("messages sent by the simulator = %d, want 7", len(sent))
+	if len(sent) != 2 {
+		t.Fatalf("messages sent by the simulator = %d, want 2", len(sent))
 	}
-	if got, reworded := sent[6], m.sim.Applications()[4].Template; got.Template != reworded || got.Params != `{"amount":"35.50"}` {
+	if got, reworded := sent[1], m.sim.Applications()[4].Template; got.Template != reworded || got.Params != `{"amount":"35.50"}` {
 		t.Errorf("last message = %+v, want the template %s with the amount 35.50", got, reworded)
 	}
-	m.checkOldProviderSendsTheRest(sent[6].Template)
+	m.checkOldProviderSendsTheRest(sent[1].Template)
 }
 
 // onlyAlibaba is the policy that the example in move.md extends.
