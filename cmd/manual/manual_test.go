@@ -281,7 +281,7 @@ func TestTitlesFindTheirPages(t *testing.T) {
 
 func TestChineseWordsFindTheirPagesFirst(t *testing.T) {
 	t.Parallel()
-	for query, want := range map[string]string{"恢复": "zh/recovery.md", "部门": "zh/access.md", "科室": "zh/access.md"} {
+	for query, want := range map[string]string{"恢复": "zh/recovery.md", "部门": "zh/access.md", "科室": "zh/access.md", "等保": "zh/security.md"} {
 		if hits := search(query, "zh"); len(hits) == 0 || hits[0].Page != want {
 			t.Errorf("search for %s: want %s first, got %+v", query, want, hits[:min(len(hits), 3)])
 		}
