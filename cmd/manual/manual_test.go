@@ -297,6 +297,24 @@ func TestPagesAreForUsers(t *testing.T) {
 	}
 }
 
+func TestOnlyThreePagesAreEnglish(t *testing.T) {
+	english := []string{"first-release.md", "keys.md", "measurements.md"}
+	translated := sources(t, "zh")
+	for _, name := range sources(t, "en") {
+		if page := path.Base(name); !slices.Contains(english, page) && !slices.Contains(translated, "zh/"+page) {
+			t.Errorf("%s has no translation", name)
+		}
+	}
+	link := regexp.MustCompile(`(（英文）)?\]\((\.\./en/)?([a-z-]+\.md)`)
+	for _, name := range translated {
+		for _, m := range link.FindAllStringSubmatch(read(name), -1) {
+			if isEnglish := slices.Contains(english, m[3]); isEnglish != (m[1] != "") || isEnglish != (m[2] != "") {
+				t.Errorf("%s links to %s%s; only links to %v lead to ../en/, and their texts end with （英文）", name, m[2], m[3], english)
+			}
+		}
+	}
+}
+
 func TestChinesePagesFollowTheirSources(t *testing.T) {
 	for _, name := range sources(t, "zh") {
 		source := "en/" + path.Base(name)
