@@ -35,7 +35,8 @@ type Query struct {
 }
 
 // Counts is the answer to a Query. Its numbers are lower bounds if KeptFrom, Dropped or Unanswered
-// is set.
+// is set. A node is unanswered if it is silent, slow, of an older release, without a journal, or
+// still reading its records after a start.
 type Counts struct {
 	Groups []Group `json:"groups"` // the largest first
 	Bars   []Bar   `json:"bars"`   // the oldest first, without the empty ones
