@@ -102,14 +102,23 @@ if systemd_before 235; then
 	make_folder /var/log/smppbridge 0750
 fi
 
+# say ENGLISH CHINESE prints Chinese only on a terminal that uses UTF-8.
+say() {
+	case ${LC_ALL:-${LC_MESSAGES:-${LANG:-}}} in zh_*.[Uu][Tt][Ff]*8)
+		if [ -t 1 ]; then shift; fi
+	esac
+	echo "$1"
+}
+
 if ! $running; then
-	echo "smppbridge is installed. To try it with a simulated SMS API, run:"
+	say "smppbridge is installed. To try it with a simulated SMS API, run:" "smppbridge 已安装。用模拟器试用，请运行："
 	echo "    smppbridged dev"
-	echo "To set up the service with an AccessKey of Alibaba Cloud, run:"
+	say "To set up the service with an AccessKey of Alibaba Cloud, run:" "用阿里云的 AccessKey 初始化服务，请运行："
 	echo "    smppctl init --key-file AccessKey.csv"
-	echo "The manual begins with $share/manual/en/start.md"
+	say "The manual begins with $share/manual/en/start.md" "使用手册请从这里读起：$share/manual/zh/start.md"
 elif systemctl restart smppbridged; then
-	echo "The node was restarted. Before you upgrade the next node, run: smppctl cluster status --check"
+	say "The node was restarted. Before you upgrade the next node, run: smppctl cluster status --check" \
+		"节点已重启。升级下一个节点之前，请运行：smppctl cluster status --check"
 else
-	echo "Warning: the node did not start. Run: journalctl -u smppbridged"
+	say "Warning: the node did not start. Run: journalctl -u smppbridged" "警告：节点未能启动。请运行：journalctl -u smppbridged"
 fi
