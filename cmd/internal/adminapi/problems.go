@@ -58,10 +58,10 @@ func (p Problem) In(language string) (sentence, next string) {
 }
 
 // ManualRoot returns the URL of the node's manual. A browser cannot open a Unix socket, so for a
-// socket the result is the directory of the installed manual.
+// socket the result is empty.
 func (c Client) ManualRoot() string {
 	if addr := c.Address(); !isSocket(addr) {
 		return baseURL(addr) + "/manual/"
 	}
-	return "/usr/share/smppbridge/"
+	return ""
 }

@@ -3,6 +3,8 @@ package watchcmd
 import (
 	"fmt"
 	"io"
+	"os"
+	"path/filepath"
 	"strings"
 	"time"
 
@@ -79,16 +81,38 @@ func printRunbookLinks(cmd *cobra.Command, node adminapi.Client, problems []admi
 	if len(problems) == 0 || !cli.IsTerminal(cmd.OutOrStdout()) {
 		return nil
 	}
-	table, root, listed := cli.NewTable(cmd.OutOrStdout()), node.ManualRoot(), map[string]bool{}
+	table, listed := cli.NewTable(cmd.OutOrStdout()), map[string]bool{}
 	table.Rowf("\n%s", cli.Translate(cmd, "problems.runbook"))
 	for _, p := range problems {
 		if !listed[p.Name] {
 			listed[p.Name] = true
-			table.Rowf("  %s\t%s", p.Name, root+alerts.Of(p.Name).Runbook())
+			table.Rowf("  %s\t%s", p.Name, runbookLink(node, alerts.Of(p.Name), cli.LanguageOf(cmd)))
 			if _, next := p.In(cli.LanguageOf(cmd)); next != "" { // An older node has none.
 				table.Rowf("  \t%s", next)
 			}
 		}
 	}
 	return table.Flush()
+}
+
+// runbookLink returns the address of an alert's section, at the node or else among the installed files.
+func runbookLink(node adminapi.Client, alert *alerts.Alert, language string) string {
+	if root := node.ManualRoot(); root != "" {
+		return root + alert.Runbook()
+	}
+	if language == cli.English {
+		return installedFiles() + "/" + alert.Runbook()
+	}
+	return installedFiles() + "/manual/" + language + "/runbook.md#" + alert.Anchor()
+}
+
+// installedFiles returns the folder with the manual. A tarball can be unpacked anywhere.
+func installedFiles() string {
+	if program, err := os.Executable(); err == nil {
+		dir := filepath.Join(program, "../../share/smppbridge")
+		if _, err := os.Stat(dir); err == nil {
+			return dir
+		}
+	}
+	return "/usr/share/smppbridge"
 }
