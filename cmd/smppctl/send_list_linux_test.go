@@ -170,6 +170,8 @@ func (r *listRig) chinese() {
 	read("", "需要 --account")
 	read("--no-such-flag", "用法：")
 	read("--account test --list none.csv", "无法读取名单")
+	r.write("b.csv", "\x80\xff\x00\x01")
+	read("--account test --list b.csv", "另存为 UTF-8")
 	read("--account otp", "第 3 行无法发送")
 	r.node.run("pause account test --refuse")
 	read("--account test --wait 0s", "正在等待：账号已暂停", "剩余 1 条")

@@ -11,6 +11,7 @@ import (
 
 	"smppbridge/bridge/billing"
 	"smppbridge/configs"
+	"smppbridge/configs/textfile"
 )
 
 const maxFaults = 100 // that Explain lists
@@ -40,6 +41,8 @@ func (l *Language) explain(err error) (text string, known bool) {
 	switch e := err.(type) {
 	case configs.Faults:
 		return l.explainFaults(e), true
+	case textfile.EncodingError:
+		return l.Text("document_encoding", fmt.Sprint(e.Line)), true
 	case phrased:
 		return l.explainPhrase(e)
 	case interface{ RefusalReason() string }:
