@@ -24,6 +24,7 @@ func TestOperatorCommandsOnATerminal(t *testing.T) {
 	wantParts(t, n.onTerminal("problems"), "What to do:", link)
 	wantParts(t, n.onTerminal("problems --lang zh"), "处理方法", link, "控制台充值")
 	wantParts(t, n.onTerminal("problems --http "+n.dataDir+"/admin.sock"), " /usr/share/smppbridge/"+section)
+	wantParts(t, n.onTerminal("problems --lang zh --http "+n.dataDir+"/admin.sock"), "/smppbridge/manual/zh/runbook.md#route-stopped")
 
 	wantParts(t, n.onTerminal("audit"), "Pause account=shop -", "Resume account=shop -", "Change the policy")
 	wantParts(t, n.run("audit"), "POST brakes kind=account name=shop mode=hold")
@@ -39,4 +40,12 @@ func TestOperatorCommandsOnATerminal(t *testing.T) {
 
 	addr, _ := startFakeNode(t, "POST /v1/cluster/remove", `{"node":"n3"}`)
 	wantParts(t, n.onTerminal("cluster remove n3 --http "+addr), "n3 was removed from the cluster")
+
+	wantParts(t, n.onTerminal("cluster snapshot --lang zh "+dir+"/state"), "备份完成")
+	wantParts(t, n.onTerminal("journal backup --lang zh "+dir+"/journal"), "已复制")
+	const counted = `{"count":1200,"segments":3,"cost":0.135,"skipped":{"no_text":1}}`
+	addr, _ = startFakeNode(t, "POST /v1/messages/resend", counted)
+	resend := "resend --account shop --lang zh --http " + addr
+	wantParts(t, n.onTerminal(resend, "yes"), "可重发 1200 条短信，拆分条数：3，费用：0.135", "1 条已跳过：账号未启用", "是否重发", "已重发 1200 条")
+	wantParts(t, n.run(resend+" --yes"), "1200 messages resent: 3 segments")
 }

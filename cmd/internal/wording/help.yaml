@@ -134,11 +134,11 @@
   时间均指受理时间，例如 today、yesterday、10:00、"yesterday 18:30"、2026-01-05
   （以上均为 UTC+8）、2026-01-05T02:00:00Z，或 30m、7d 这样距今的时长。
 'the last four digits': '手机号后四位'
-'only messages of this system_id': '只看该 system_id 的短信'
-'only messages accepted before this time': '只看此时间之前受理的短信'
-'only messages of this class': '只看该类别的短信'
-'only messages that ended with this code of the provider or carrier': '只看以该服务商或运营商返回码结束的短信'
-'only messages with this err in their receipt': '只看回执中带有该错误码（err）的短信'
+'only messages of this system_id': '仅限该 system_id 的短信'
+'only messages accepted before this time': '仅限此时间之前受理的短信'
+'only messages of this class': '仅限该类别的短信'
+'only messages that ended with this code of the provider or carrier': '仅限以该服务商或运营商返回码结束的短信'
+'only messages with this err in their receipt': '仅限回执中带有该错误码（err）的短信'
 'print messages as they end, until Ctrl-C or --limit': '持续输出刚结束的短信，直到按 Ctrl-C 或达到 --limit'
 'only messages with this message_id, BizId, OutId or RequestId': '按 message_id、BizId、OutId 或 RequestId 查找'
 'maximum number of messages; 0 means all (default: 100 in a table, otherwise all)': '最多输出的条数，0 表示全部（默认：表格 100 条，其他格式全部）'
@@ -147,14 +147,14 @@
 'only messages with a receipt in this state: waiting, delivered, refused or expired': '按回执状态筛选：waiting、delivered、refused 或 expired'
 'only messages with this ref of an HTTP request, such as an order number; searches all days': '按 HTTP 请求的 ref（例如订单号）查找，不限日期'
 'list the refused submits of the last 7 days instead of accepted messages': '改为列出最近 7 天被拒绝的提交'
-'only messages that used this route': '只看用过该通道的短信'
-'only messages to the phone of the message with this message_id': '只看与该 message_id 发往同一号码的短信'
-'only messages with this SignName': '只看使用该签名的短信'
-'only messages accepted at this time or later (default: a period of 7 days)': '只看此时间及之后受理的短信（默认：查 7 天）'
-'only delivered messages that took longer than this duration, such as 30s': '只看已送达且耗时超过该时长的短信，例如 30s'
+'only messages that used this route': '仅限用过该通道的短信'
+'only messages to the phone of the message with this message_id': '仅限与该 message_id 发往同一号码的短信'
+'only messages with this SignName': '仅限使用该签名的短信'
+'only messages accepted at this time or later (default: a period of 7 days)': '仅限此时间及之后受理的短信（默认：查 7 天）'
+'only delivered messages that took longer than this duration, such as 30s': '仅限已送达且耗时超过该时长的短信，例如 30s'
 'only messages in this state: waiting, sent, delivered, failed, unknown, cancelled, or open (waiting or sent)': '按状态筛选：waiting、sent、delivered、failed、unknown、cancelled 或 open（即 waiting 或 sent）'
 'add the processing steps of each message': '同时显示每条短信的处理过程'
-'only messages with this TemplateCode': '只看使用该模板编号的短信'
+'only messages with this TemplateCode': '仅限使用该模板编号的短信'
 'show whole phone numbers, and export stored texts; the node logs the request': '显示完整手机号，并导出已保存的内容；节点会记录此次请求'
 
 # init
@@ -481,3 +481,15 @@
   这时文本会以 MESSAGE_ID.NUMBER 的形式列出各条，可用它指定其中一条。
   JSON 描述最新的请求，其余短信列在 same_id 中。
 'only a message of this account': '只查该账号的短信'
+
+# resend
+'Send failed messages again, as new messages without receipts. Their account needs keep_texts.': '把失败的短信作为新短信重发，不产生回执。账号须事先启用 keep_texts。'
+'The command shows the count and the cost, and asks for confirmation. It skips one-time codes, cancelled messages, messages whose outcome is unknown, and numbers that are blocklisted or do not exist. It waits for the account''s limits. Each message is resent only once, so you can interrupt the command and run it again.': |-
+  先显示条数和费用，确认后才发送。验证码、已撤销或结果未知的短信，
+  以及黑名单号码和空号都会跳过。达到账号限额时会等待。
+  每条短信只重发一次，所以中断后可以再次运行。
+'also resend to numbers that are blocklisted or do not exist': '黑名单号码和空号也重发'
+'also select messages that an earlier resend created and that failed too': '包括重发后再次失败的短信'
+'only count': '只统计，不发送'
+'print the result as JSON; needs --yes or --dry-run': '以 JSON 输出结果；须同时加 --yes 或 --dry-run'
+'do not ask for confirmation': '不再询问'

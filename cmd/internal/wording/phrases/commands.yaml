@@ -145,3 +145,7 @@
 '%s accepts only flags': '%s 只接受选项'
 "%w\nSee: %s --help": "命令有误。%w\n参见：%s --help"
 "%w\nUsage: %s\nSee: %s --help": "参数有误。%w\n用法：%s\n参见：%s --help"
+'not confirmed, so nothing was changed; --yes skips the question': '未确认，未做任何改动；加 --yes 可跳过确认'
+'a limit is still used up; run the command again later to send the remaining messages': '限额仍未恢复；请稍后再次运行本命令，发送剩余的短信'
+'%s: %d bytes, complete up to log entry %s': '%s：备份完成，共 %d 字节，截至第 %s 条日志'
+'%s: days copied: %d, unchanged: %d': '%s：已复制 %d 天的记录，另有 %d 天没有变化'

@@ -52,8 +52,10 @@ func saveSnapshot(cmd *cobra.Command, node adminapi.Client, name string) error {
 	if stale := resp.Header.Get(adminapi.HeaderStale); stale != "" {
 		fmt.Fprintln(cmd.ErrOrStderr(), "smppctl: warning: the node has lost contact with the majority, so the backup may lack the latest commits:", stale)
 	}
-	line := cli.TerminalOrPipe(cmd.OutOrStdout(), "%s: %d bytes, complete up to log entry %s\n", "%s: %d octets, all up to entry %s of the log\n")
-	_, err = fmt.Fprintf(cmd.OutOrStdout(), line, name, size, resp.Header.Get(adminapi.HeaderIndex))
+	out, words, index := cmd.OutOrStdout(), cli.ScreenLanguage(cmd), resp.Header.Get(adminapi.HeaderIndex)
+	_, err = fmt.Fprintln(out, cli.TerminalOrPipe(out,
+		words.Sprintf("%s: %d bytes, complete up to log entry %s", name, size, index),
+		fmt.Sprintf("%s: %d octets, all up to entry %s of the log", name, size, index)))
 	return err
 }
 

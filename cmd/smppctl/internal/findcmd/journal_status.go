@@ -118,7 +118,8 @@ func backUpJournal(cmd *cobra.Command, node adminapi.Client, dir string) error {
 	if err != nil {
 		return err
 	}
-	_, err = fmt.Fprintf(cmd.OutOrStdout(), "%s: days copied: %d, unchanged: %d\n", dir, b.Copied, b.Unchanged)
+	words := cli.ScreenLanguage(cmd)
+	_, err = fmt.Fprintln(cmd.OutOrStdout(), words.Sprintf("%s: days copied: %d, unchanged: %d", dir, b.Copied, b.Unchanged))
 	return err
 }
 

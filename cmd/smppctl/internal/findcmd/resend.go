@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"maps"
 	"slices"
 
@@ -14,12 +13,13 @@ import (
 	"smppbridge/bridge/again"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/smppctl/internal/cli"
+	"smppbridge/configs/textfile"
 )
 
 // These errors end a command that has not changed all selected messages.
 var (
-	ErrNothingChanged = errors.New("not confirmed, so nothing was changed; --yes skips the question")
-	ErrMessagesLeft   = errors.New("a limit is still used up; run the command again later to send the remaining messages")
+	ErrNothingChanged = textfile.Errorf("not confirmed, so nothing was changed; --yes skips the question")
+	ErrMessagesLeft   = textfile.Errorf("a limit is still used up; run the command again later to send the remaining messages")
 )
 
 // actionFlags are the flags of commands that count the affected messages and then ask for
@@ -54,17 +54,16 @@ func callAndEncode[In, Out any](cmd *cobra.Command, node adminapi.Client, op adm
 // A repeatCommand implements the commands "resend" and "redeliver".
 type repeatCommand struct {
 	actionFlags
-	op            adminapi.Operation[adminapi.AgainRequest, adminapi.Again]
-	filters       filterFlags
-	copies        bool
-	badNumbers    bool
-	unit          cli.CountedPhrase // "message" or "receipt"
-	counted, done string            // texts printed after the unit, such as "resent"
+	op         adminapi.Operation[adminapi.AgainRequest, adminapi.Again]
+	filters    filterFlags
+	copies     bool
+	badNumbers bool
+	unit       cli.CountedPhrase // "message" or "receipt"
 }
 
 // NewResend returns the command "smppctl resend".
 func NewResend() *cobra.Command {
-	c := &repeatCommand{op: adminapi.ResendMessages, unit: cli.Noun("message"), counted: "can be resent", done: "resent"}
+	c := &repeatCommand{op: adminapi.ResendMessages, unit: cli.Noun("message")}
 	cmd := c.command("resend", "Send failed messages again", `Send failed messages again, as new messages without receipts. Their account needs keep_texts.
 
 The command shows the count and the cost, and asks for confirmation. It skips one-time codes, cancelled
@@ -77,7 +76,7 @@ for the account's limits. Each message is resent only once, so you can interrupt
 
 // NewRedeliver returns the command "smppctl redeliver".
 func NewRedeliver() *cobra.Command {
-	c := &repeatCommand{op: adminapi.RedeliverReceipts, unit: cli.Noun("receipt"), counted: "can be delivered again", done: "queued"}
+	c := &repeatCommand{op: adminapi.RedeliverReceipts, unit: cli.Noun("receipt")}
 	return c.command("redeliver", "Deliver receipts again", `Put the receipts of the selected messages into their account's outbox again. No SMS is sent.
 
 The command counts the receipts and asks for confirmation.`)
@@ -119,10 +118,11 @@ func (c *repeatCommand) countAndAsk(cmd *cobra.Command, req adminapi.AgainReques
 	if counted.Count == 0 {
 		warnOfUnknownNames(cmd)
 	}
-	if err := c.print(cmd.OutOrStdout(), c.counted, counted.Result); err != nil || c.dryRun || counted.Count == 0 {
+	if err := c.print(cmd, "counted", counted.Result); err != nil || c.dryRun || counted.Count == 0 {
 		return err
 	}
-	if !c.yes && !cli.Confirm(cmd, cmd.Name()+" them?") {
+	words := cli.ScreenLanguage(cmd)
+	if !c.yes && !cli.PromptForYes(cmd, words.Text("repeat."+cmd.Name()+".question")+words.Sprintf(cli.ConfirmHint)) {
 		return ErrNothingChanged
 	}
 	req.DryRun, req.EndedBy = false, counted.EndedBy
@@ -132,20 +132,28 @@ func (c *repeatCommand) countAndAsk(cmd *cobra.Command, req adminapi.AgainReques
 	if done.Count == counted.Count {
 		done.Skipped = nil // already printed by the dry run above
 	}
-	return c.print(cmd.OutOrStdout(), c.done, done.Result)
+	return c.print(cmd, "done", done.Result)
 }
 
-func (c *repeatCommand) print(out io.Writer, words string, r again.Result) error {
-	if r.Segments > 0 {
-		words += fmt.Sprintf(": %s, cost %s", cli.Noun("segment").CountFor(out, int(r.Segments)), r.Cost)
+// print prints the result of the step "counted" or "done".
+func (c *repeatCommand) print(cmd *cobra.Command, step string, r again.Result) error {
+	out, words := cmd.OutOrStdout(), cli.ScreenLanguage(cmd)
+	count, segments, reason := fmt.Sprint(r.Count), fmt.Sprint(r.Segments), words.SkipReason
+	if words.Code == cli.English { // Its nouns have plurals, and scripts know its reasons.
+		count, segments = c.unit.CountFor(out, r.Count), cli.Noun("segment").CountFor(out, int(r.Segments))
+		reason = again.SkipSentence
 	}
-	_, err := fmt.Fprintln(out, c.unit.CountFor(out, r.Count), words)
-	list := func(verb string, counts map[string]int) {
+	line := words.Text("repeat."+cmd.Name()+"."+step, count)
+	if r.Segments > 0 {
+		line += words.Text("repeat.cost", segments, r.Cost)
+	}
+	_, err := fmt.Fprintln(out, line)
+	list := func(key string, counts map[string]int) {
 		for _, name := range slices.Sorted(maps.Keys(counts)) {
-			fmt.Fprintf(out, "%7d %s: %s\n", counts[name], verb, cmp.Or(again.SkipSentence(name), name))
+			fmt.Fprintf(out, "%7d %s\n", counts[name], words.Text(key, cmp.Or(reason(name), name)))
 		}
 	}
-	list("skipped", r.Skipped)
-	list("left", r.Left)
+	list("repeat.skipped", r.Skipped)
+	list("repeat.left", r.Left)
 	return err
 }
