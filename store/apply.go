@@ -120,6 +120,9 @@ func (s *Store) commit() error {
 	t.finalReporter.report()
 	t.view.meta = t.meta
 	s.publish(&t.view)
+	if t.recallDue {
+		s.recall()
+	}
 	return nil
 }
 

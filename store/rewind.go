@@ -49,6 +49,7 @@ func applyRewind(t *txn, c *Rewind) None {
 	}
 	r := rewinder{txn: t, from: t.at}
 	t.at, t.meta.clock = c.To, c.To
+	t.recallDue = true
 	// redateLimits needs the uncorrected message times, so it must run first.
 	r.redateLimits()
 	r.each(bktStates, "", r.redateStatus)

@@ -184,5 +184,6 @@ func (s *Store) swap(l *loadedState) error {
 	s.wake(1<<WatchSend | 1<<WatchOutbox | 1<<WatchPolicy | 1<<WatchResolve | 1<<WatchOutcome | 1<<WatchRegistry)
 	s.mu.Unlock()
 	s.log.Info("state restored from a snapshot", "index", l.view.meta.index, "term", l.view.meta.term)
+	s.recall()
 	return old.close()
 }

@@ -60,6 +60,9 @@ type fullObserver interface {
 	ObserveEnd(x PhoneResult, calledAt int64, template string, text []byte, answered bool)
 	// ObserveReport receives each delivery report that ends a message.
 	ObserveReport(route, phone string, call AttemptID, calledAt, at int64)
+	// ObservePast replaces all earlier results: at the registration, after a snapshot, and after a Rewind.
+	// It receives those of the calls after missedUpTo, oldest first. Their At is the start of the call.
+	ObservePast(results []PhoneResult, missedUpTo, lastCall int64)
 }
 
 // ObservePhones registers an observer. It replaces any earlier observer.
@@ -67,6 +70,7 @@ func ObservePhones(s *Store, o PhoneObserver) {
 	s.turn.Lock()
 	defer s.turn.Unlock()
 	s.phoneObserver = o
+	s.recall()
 }
 
 // observePhone tells the PhoneObserver that a message has reached its final state. It changes

@@ -59,6 +59,7 @@ type txn struct {
 
 	finalReporter *finalReporter // nil if ReportFinals was not called
 	phoneObserver PhoneObserver  // nil if ObservePhones was not called
+	recallDue     bool           // Store.recall must follow the commit
 
 	observed bool         // whether this node was leader at the current entry (see ObserveFinals)
 	finals   []FinalCount // counts of finished messages, reported after the commit

@@ -3,7 +3,6 @@ package streak
 import (
 	"hash/maphash"
 	"math/rand/v2"
-	"time"
 
 	"smppbridge/configs"
 	"smppbridge/store"
@@ -60,6 +59,37 @@ func (c *Counts) ObserveBeside(other store.PhoneObserver) {
 	}{c, other})
 }
 
+// ObservePast starts the counts of results anew. The store's fullObserver describes the parameters.
+func (c *Counts) ObservePast(past []store.PhoneResult, missedUpTo, lastCall int64) {
+	c.missedUpTo, c.lastPastCall = missedUpTo, lastCall
+	c.templates.forget()
+	c.reports.forget()
+	for name := range c.accounts.Range {
+		a := c.lock(name.(string))
+		a.results = results{}
+		a.mu.Unlock()
+	}
+	for _, x := range past {
+		// The failures are left out, or each start would raise their problem again.
+		if f := c.fateOf(x, true); f == delivered || f == recipientError {
+			c.addPastResult(x.Account, result{fate: f, sentAt: x.At, endedAt: x.At, phone: c.Hash(x.Phone)})
+		}
+	}
+}
+
+// addPastResult notes a result with which late losses are compared. It proves no recovery, because a
+// later message may have failed before the counts began.
+func (c *Counts) addPastResult(account string, r result) {
+	a := c.lock(account)
+	defer a.mu.Unlock()
+	a.failures.addOther(r)
+	a.losses.addOther(r)
+	if r.fate == delivered {
+		a.endRow(r)
+		a.keepPhone(r)
+	}
+}
+
 // ObserveEnd receives each final state. The store's fullObserver describes the parameters.
 func (c *Counts) ObserveEnd(x store.PhoneResult, calledAt int64, template string, text []byte, answered bool) {
 	r := result{
@@ -68,9 +98,7 @@ func (c *Counts) ObserveEnd(x store.PhoneResult, calledAt int64, template string
 	}
 	switch {
 	case calledAt != 0:
-		// This process has missed the prompt results of the calls before its start. Their late deliveries
-		// would end an outage, and their late losses would look like one.
-		if beforeStart := x.At-calledAt > time.Since(c.started).Milliseconds()+1; beforeStart && answered {
+		if answered && calledAt <= c.missedUpTo { // Alone, a few late losses would look like an outage.
 			r.fate = leftOut
 		}
 	case r.fate == recipientError: // A list's few phones at their limits all end after its last call.
@@ -84,6 +112,10 @@ func (c *Counts) ObserveEnd(x store.PhoneResult, calledAt int64, template string
 		r.text = Hash(rand.Uint64())
 	default:
 		r.text = Hash(maphash.Bytes(c.seed, text)) ^ c.Hash(template)
+	}
+	if r.fate == delivered && r.sentAt <= c.lastPastCall {
+		c.addPastResult(x.Account, r)
+		return
 	}
 	c.addTemplateResult(template, r)
 

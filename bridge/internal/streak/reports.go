@@ -121,6 +121,14 @@ func (r *reports) stopCalling() {
 	r.lastSent = 0
 }
 
+// forget stops waiting for reports, because a snapshot may have brought them.
+func (r *reports) forget() {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.unreported = nil
+	clear(r.sample)
+}
+
 func (c *Counts) reportMetrics() []prometheus.Metric {
 	r, now := &c.reports, c.node.Now().UnixMilli()
 	r.mu.Lock()

@@ -68,9 +68,14 @@ func (a *account) addResult(r result) {
 	}
 }
 
-func (a *account) addDelivery(r result) {
+// endRow drops the losses that were sent before a delivered message.
+func (a *account) endRow(r result) {
 	a.lastDelivered = max(a.lastDelivered, r.sentAt)
 	a.row = slices.DeleteFunc(a.row, func(loss result) bool { return loss.sentAt <= r.sentAt })
+}
+
+func (a *account) addDelivery(r result) {
+	a.endRow(r)
 	a.messages.add(false, 0, latestMessages)
 	if r.sentAt > a.lastLost {
 		a.lastSuccess[lost], a.losses.provenAt = r.endedAt, r.sentAt
@@ -152,11 +157,11 @@ func (a *account) addToRow(r result) {
 	a.lastFailure[messageRow], a.lastFailure[lostRow] = r.endedAt, r.endedAt
 }
 
-// addPhone keeps the phones that were called last.
-func (a *account) addPhone(r result) {
+// keepPhone keeps the phones that were called last. It returns false if the phone has a later result.
+func (a *account) keepPhone(r result) bool {
 	if i := slices.IndexFunc(a.phones, func(p result) bool { return p.phone == r.phone }); i >= 0 {
 		if a.phones[i].sentAt > r.sentAt {
-			return
+			return false
 		}
 		a.phones = slices.Delete(a.phones, i, i+1)
 	}
@@ -166,6 +171,13 @@ func (a *account) addPhone(r result) {
 	a.phones = slices.Insert(a.phones, place, r)
 	if len(a.phones) > latestPhones {
 		a.phones = slices.Delete(a.phones, 0, 1)
+	}
+	return true
+}
+
+func (a *account) addPhone(r result) {
+	if !a.keepPhone(r) {
+		return
 	}
 	if r.fate != delivered {
 		a.lastFailure[phone] = r.endedAt

@@ -92,6 +92,22 @@ func TestOnlyLaterMessagesProveARecovery(t *testing.T) {
 	expect(t, "blocked 5m", "last_failure.* new_message", "new_message")
 }
 
+func TestPastCalls(t *testing.T) {
+	const losses = "recent_failures (new_message|phone|.*_row)$"
+	times := strings.Repeat
+	for _, test := range []struct{ history, series, want string }{
+		{"snapshot " + times("late-raw ", 10), losses, "message_row=10 new_message=10"},
+		{"snapshot-of-batch " + times("late-raw ", 10), losses, ""},
+		{"snapshot-of-batch " + times("late-raw ", 11), losses, "new_message=11"},
+		{"snapshot-of-batch " + times("late-off ", 10), losses, ""},
+		{"snapshot-of-batch " + times("late-delivered ", 50), "last_success|template_event", ""},
+		{"blocked template snapshot", "recent_failures|template_event", ""},
+		{"sent snapshot 5m 5m 5m 5m", "missing|unreported", "missing=0 =0"},
+	} {
+		expect(t, test.history, test.series, test.want)
+	}
+}
+
 // BenchmarkResult measures a call, its report and its result, at 1,000 messages a second.
 func BenchmarkResult(b *testing.B) {
 	phones := make([]string, 9973)

@@ -82,7 +82,10 @@ type Counts struct {
 	reports   reports
 	templates templates
 	policy    atomic.Pointer[policyFacts]
-	started   time.Time
+
+	// The calls up to lastPastCall precede this node's counts. Up to missedUpTo, it lacks their other
+	// results. Only the store's calls use these times, one after the other.
+	missedUpTo, lastPastCall int64
 
 	failures, lastFailure, lastSuccess, distinct *prometheus.Desc
 	failedPhones, failedCalls, unreported        *prometheus.Desc
@@ -112,7 +115,6 @@ func In(reg prometheus.Registerer, node *state.Node) *Counts {
 
 		node: node, seed: maphash.MakeSeed(), routes: routes{failing: map[string]*failedCalls{}},
 		reports: reports{sample: map[int32]map[Hash]phoneEvents{}}, templates: templates{byCode: map[string]templateCalls{}},
-		started: time.Now(),
 		failures: desc("recent_failures", "By kind: this node's refusals since the last success, up to 100 (submit, login, any_login, new_address); "+
 			"refused texts among its last 200 submits (text) and 100 joined texts (long_text); "+
 			"failures among the cluster's last 100 messages (message) and 12 phones (phone). "+

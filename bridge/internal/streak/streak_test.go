@@ -126,6 +126,7 @@ func expect(t *testing.T, history, pattern, want string) {
 		c := In(reg, statetest.NewNode(t))
 		c.UsePolicy(testPolicy(false))
 		mark := time.Now().UnixMilli()
+		c.ObservePast(nil, mark-1000, mark-1000)
 		for i, event := range strings.Fields(history) {
 			time.Sleep(time.Second)
 			if event == "mark" {
@@ -165,7 +166,7 @@ func testPolicy(dryRun bool) *configs.Policy {
 	}
 }
 
-// play plays one event. The call of a "late-" event was at the mark, and that of an "old-" one before the start.
+// play plays one event. The call of a "late-" event was at the mark, and that of an "old-" one is out of reach.
 func play(c *Counts, event, phone string, mark int64) {
 	now, route, text := time.Now().UnixMilli(), "r", phone
 	calledAt := now
@@ -259,6 +260,16 @@ func play(c *Counts, event, phone string, mark int64) {
 		c.Retain(func(string) bool { return false })
 	case "account":
 		c.UsePolicy(testPolicy(true))
+	case "snapshot":
+		c.ObservePast(nil, 0, now)
+	case "snapshot-of-batch":
+		var past []store.PhoneResult
+		for i := range 190 {
+			past = append(past, store.PhoneResult{Account: "a", Phone: fmt.Sprint("138", i), Ending: store.EndDelivered, At: mark + 1})
+		}
+		past[0].Ending, past[0].Err = store.EndUndeliverable, "101"
+		past = append(past, store.PhoneResult{Account: "a", Ending: store.EndRejected, Err: "111", At: mark + 2})
+		c.ObservePast(past, 0, now)
 	case "scrape":
 		c.metricsOf("a")
 	case "query", "lost-query":

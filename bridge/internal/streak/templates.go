@@ -36,6 +36,12 @@ func (c *Counts) addTemplateResult(code string, r result) {
 	t.byCode[code] = calls
 }
 
+func (t *templates) forget() {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	clear(t.byCode)
+}
+
 func (c *Counts) templateMetrics() (list []prometheus.Metric) {
 	t, now := &c.templates, c.node.Now().UnixMilli()
 	t.mu.Lock()

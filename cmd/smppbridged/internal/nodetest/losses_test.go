@@ -153,3 +153,27 @@ func TestPauseAndWindowNeedTheirOwnAccount(t *testing.T) {
 		wantOpen("after its own message", 0, false)
 	})
 }
+
+func TestLateLossesAcrossARestart(t *testing.T) {
+	daemontest.SkipIfShort(t)
+	for delivered, serious := range map[int]bool{0: true, 200: false} {
+		InFakeTime(t, func(t *testing.T) {
+			s := startWithoutLimits(t)
+			Want(t, "error of SetFaults", s.Sim.SetFaults(aliyunsim.Faults{{Kind: aliyunsim.FaultReportNone, Suffix: "78"}}), nil)
+			c := s.Bind("test", smpp.Transmitter)
+			var late store.Report
+			for i := range 10 {
+				n, _ := store.ParseNumber(c.MustSubmit(fmt.Sprintf("139%06d78", i), "hello"))
+				time.Sleep(100 * time.Millisecond)
+				_, status, _ := s.Store.Lookup(n)
+				late.Reports = append(late.Reports, store.DeliveryReport{Number: n, Attempt: status.Attempt, Ending: store.EndUndeliverable, Err: "119"})
+			}
+			s.submitToPhones(c, delivered, "01")
+			time.Sleep(20 * time.Second)
+			s.restart()
+			_, err := s.Cluster.Propose(t.Context(), &late)
+			Want(t, "error of the reports", err, nil)
+			Want(t, fmt.Sprint("MessagesFail beside ", delivered, " deliveries"), s.isOpenAfter(3, "MessagesFail"), serious)
+		})
+	}
+}
