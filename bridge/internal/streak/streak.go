@@ -65,6 +65,9 @@ const (
 	showSuccessFor  = time.Hour
 	// showRowFor is shorter, for failures that the client cannot cure. It may be idle when they are over.
 	showRowFor = 10 * time.Minute
+	// stuckAfter begins with the last accepted submit. A busy client fills its window again at once, so no
+	// scrape would see the end of its row.
+	stuckAfter = time.Minute
 )
 
 // Counts holds the streaks of all accounts on one node.
@@ -122,7 +125,7 @@ func In(reg prometheus.Registerer, node *state.Node) *Counts {
 			"new_message has the failed phones of one minute's calls, widened backwards to 100 results, if they are over 5%, for 5 minutes after a failure. "+
 			"lost is the same, if expiries in the bridge add to it. message_row has the lost messages that were sent after the last delivered one; "+
 			"lost_row replaces it if all are such expiries or recipients' errors. "+
-			"overload is like new_submit, for ESME_RMSGQFUL and ESME_RSYSERR, and window for the account's window. "+
+			"overload is like new_submit, for ESME_RMSGQFUL and ESME_RSYSERR, and window for the account's window, after a minute without an accepted submit. "+
 			"Absent after a day without a failure, overload and window after 10 minutes."),
 		lastFailure: desc("last_failure_timestamp_seconds", "Time of the latest of the recent failures."),
 		lastSuccess: desc("last_success_timestamp_seconds", "Time of the latest success that ends recent failures, or of an accepted call (send). Absent after an hour."),
@@ -253,6 +256,9 @@ func (c *Counts) metricsOf(name string) (list []prometheus.Metric) {
 		if olderThan(showRowFor, a.lastFailure[k], now.UnixMilli()) {
 			counts[k] = 0
 		}
+	}
+	if !olderThan(stuckAfter, a.acceptedAt, now.UnixMilli()) {
+		counts[fullWindow] = 0
 	}
 	for k, count := range counts {
 		add := func(d *prometheus.Desc, value float64) {

@@ -73,6 +73,8 @@ func TestRepeats(t *testing.T) {
 		{times("same-full ", 10), "failures", "overload=1 overload=10"},
 		{"same-full accepted same-full full", "failures", "overload=2 overload=1"},
 		{"full 5m 5m", "recent", ""},
+		{"accepted window window window", "failures window", ""},
+		{"accepted window window window 5m", "failures window", "window=3"},
 
 		{times("same-blocked delivered ", 10), "failures .*message$", "message=1 message=10 new_message=1"},
 		{times("same-blocked other-blocked ", 100) + "blocked", "failures new_message", "new_message=3"},
@@ -219,6 +221,8 @@ func play(c *Counts, event, phone string, mark int64) {
 		refuse(phone, "same", Barred)
 	case "full":
 		refuse(phone, "same", Overload)
+	case "window":
+		refuse(phone, "same", FullWindow)
 	case "sent":
 		call(accepted)
 	case "sent-batch":
