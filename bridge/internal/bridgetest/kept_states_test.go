@@ -142,13 +142,20 @@ func TestOnlyNamedSignaturesTellRepeatsApart(t *testing.T) {
 		put("测试", "")
 		e := r.bind("lab", smpp.Transmitter)
 		e.accepted(labText, phoneOf(1))
-		e.accepted(labText, phoneOf(2), func(m *smpp.SubmitSM) { m.TLVs = m.TLVs.With(0x1402, "新名") })
+		named := func(m *smpp.SubmitSM) { m.TLVs = m.TLVs.With(0x1402, "新名") }
+		e.accepted(labText, phoneOf(2), named)
+		e.accepted(labText, phoneOf(3))
+		e.accepted(labText, phoneOf(4))
+		e.accepted(labText, phoneOf(4), named)
 		put("测试", labTemplate)
 		e.delivered(labText, phoneOf(1))
 		e.delivered(labText, phoneOf(2))
-		put("新名", labTemplate)
+		e.accepted(labText, phoneOf(3), named)
+		r.wantStates("done can_be_sent can_be_sent can_be_sent can_be_sent")
+
+		put("新名", labTemplate) // The copies for the last two phones would now be equal to the named ones.
 		r.Again.Kept = keptlist.New(r.state, r.policy, retention)
-		r.wantStates("done can_be_sent")
+		r.wantStates("done can_be_sent under_way can_be_sent= can_be_sent")
 	})
 }
 

@@ -37,8 +37,9 @@ type List struct {
 	retention time.Duration
 	seed      maphash.Seed
 
-	mu       sync.Mutex
-	accounts map[string]*account // guarded by mu, with all that they hold
+	mu        sync.Mutex
+	accounts  map[string]*account          // guarded by mu, with all that they hold
+	signNames map[uint64]map[string]string // guarded by mu; see signNamesAt
 }
 
 type account struct {
@@ -50,7 +51,10 @@ type account struct {
 
 // New returns a List for a node that deletes final messages after the retention.
 func New(node *state.Node, p *policy.Current, retention time.Duration) *List {
-	return &List{node: node, policy: p, retention: retention, seed: maphash.MakeSeed(), accounts: map[string]*account{}}
+	return &List{
+		node: node, policy: p, retention: retention, seed: maphash.MakeSeed(),
+		accounts: map[string]*account{}, signNames: map[uint64]map[string]string{},
+	}
 }
 
 // Texts returns the account's kept texts, the oldest first. If numbers are given, it returns only the

@@ -31,7 +31,8 @@ type message struct {
 	// keys has a hash of the text, and one of the template and its values. An equal SMS has at least one
 	// of them. Either is 0 if it is unknown.
 	keys      [2]uint64
-	sign      string // A kept text has one only if its client has named it.
+	sign      string // "" until the client or a template gives one
+	ownSign   bool   // the client has named it
 	template  string
 	matchedBy *policy.Account // the rules that gave the template, if the state has none
 
@@ -78,7 +79,9 @@ func (l *List) describe(m *message, rules *policy.Account, stored *store.Message
 		m.validUntil = l.clientExpiry(rules, stored)
 	}
 
-	m.keys, m.sign, m.template = [2]uint64{}, strings.Clone(stored.SignName), strings.Clone(matched.TemplateCode)
+	m.sign = strings.Clone(cmp.Or(stored.SignName, matched.SignName))
+	m.ownSign = stored.SignName != "" && (m.unmatched || l.hasOwnSignature(stored, text))
+	m.keys, m.template = [2]uint64{}, strings.Clone(matched.TemplateCode)
 	if text != "" {
 		m.keys[0] = maphash.String(l.seed, text)
 	}
@@ -147,7 +150,7 @@ func (m *message) repeats(t *message, now time.Time) bool {
 	// A relative schedule moves with its submit.
 	sameSchedule := m.sendAt != 0 && (near(m.sendAt, t.sendAt) || near(m.sendAt-m.submittedAt, t.sendAt-t.submittedAt))
 	switch {
-	case t.sign != "" && m.sign != "" && t.sign != m.sign:
+	case (t.ownSign || m.ownSign) && t.sign != m.sign: // A new sign_name alone makes no other SMS.
 		return false
 	case m.isCopy && m.sendAt != 0, m.isKept && m.sendAt > now.UnixMilli():
 		return sameSchedule

@@ -82,7 +82,7 @@ func (s *apiSite) auditEntries() []adminapi.AuditEntry {
 // needsAuditEntry deliberately duplicates the table in package adminapi.
 func needsAuditEntry(request string) bool {
 	private := regexp.MustCompile(`(?i)full=true|"unmasked":true|/journal/days/|/snapshot|/trace/file|/unmatched`)
-	reads := regexp.MustCompile(`GET |dry_run|/explain|/count|/find|/refused`)
+	reads := regexp.MustCompile(`GET |dry_run|/explain|/count|/find|/refused|/kept/list`)
 	return private.MatchString(request) || !reads.MatchString(request)
 }
 

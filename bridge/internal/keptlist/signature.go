@@ -1,0 +1,42 @@
+package keptlist
+
+import (
+	"strings"
+
+	"smppbridge/configs"
+	"smppbridge/store"
+)
+
+// hasOwnSignature reports whether the client of a message with a template has named its signature. If
+// the text is erased, the message's keys decide alone.
+func (l *List) hasOwnSignature(m *store.Message, text string) bool {
+	if text == "" || strings.Contains(text, m.SignName) {
+		return false
+	}
+	usual, known := l.signNamesAt(m.PolicyVersion)[m.Account]
+	return known && m.SignName != usual
+}
+
+// signNamesAt returns each account's sign_name in a policy version, or none if that cannot be read.
+func (l *List) signNamesAt(version uint64) map[string]string {
+	if names, ok := l.signNames[version]; ok {
+		return names
+	}
+	stored, err := l.node.Store.PolicyVersion(version)
+	if err != nil {
+		return nil
+	}
+	doc, err := configs.ParseStoredPolicy("policy", stored.Doc)
+	if err != nil {
+		return nil
+	}
+	names := map[string]string{}
+	for _, a := range doc.Accounts {
+		names[a.SystemID] = a.SignName
+	}
+	if len(l.signNames) > 2*store.KeptPolicies {
+		clear(l.signNames)
+	}
+	l.signNames[version] = names
+	return names
+}
