@@ -23,7 +23,7 @@ type Trial struct {
 }
 
 // TrialResults counts the delivered messages, failed messages and refused submits of an account.
-// It omits the refusals that are intended. Those that ask for a retry count only if the trial lowers a limit.
+// It omits the refusals that are intended. Those that ask for a retry count only if the trial lowers their limit.
 type TrialResults struct {
 	Results  int64 `json:"results"`
 	Failures int64 `json:"failures"` // failed messages and refused submits

@@ -199,14 +199,14 @@ func TestTrialOfALowerLimitCountsThrottledSubmits(t *testing.T) {
 	}{
 		{"test", "binds: 5", "binds: 5, rate: 3", 2},
 		{"slow", "burst: 5", "burst: 4", 2},
-		{"narrow", "window: 3", "window: 2", 2},
+		{"narrow", "window: 3", "window: 2", 3},
 		{"narrow", "window: 3", "window: 4", 1},
 	} {
 		InFakeTime(t, func(t *testing.T) {
 			s := StartSystem(t)
 			doc := strings.Replace(string(s.Opts.Policy), tt.old, tt.tried, 1)
 			postPolicy(s, adminapi.PolicyRequest{Document: doc, First: tt.account}, http.StatusOK)
-			for _, reason := range []string{"rate", "opted_out", "bad_number"} {
+			for _, reason := range []string{"rate", "window", "window", "draining", "opted_out", "bad_number"} {
 				s.Refused.Add(refusal.Submit{Account: tt.account, Reason: reason, At: s.Cluster.Now()})
 			}
 			awaitTrialResults(s, tt.failures, tt.failures)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"smppbridge/bridge/refusal"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/policytext"
 	"smppbridge/cmd/internal/refusals"
@@ -26,25 +27,27 @@ var ErrNoJournal = textfile.Errorf("a trial needs the journal, but journal.enabl
 type baseline struct {
 	version uint64
 	results adminapi.TrialResults
-	slower  bool // the trial lowers a limit whose refusals ask the client to retry
+	lowered map[string]bool // see loweredLimits
 }
 
 // failures counts the refusals that speak against a trial. Nothing shows whether a client retries, so the
 // refusals of a limit count if the trial itself has lowered it.
-func (b *baseline) failures(refused refusals.Sum) int64 {
-	if b.slower {
-		return refused.Lost + refused.Retried
+func (b *baseline) failures(refused *refusals.Counts, account string) (n int64) {
+	for _, g := range refused.Groups {
+		if g.Account == account && (g.Class == refusals.Lost || b.lowered[g.Reason]) {
+			n += g.Count
+		}
 	}
-	return refused.Lost
+	return n
 }
 
-// slowsDown reports whether a trial lowers its account's rate, burst or window.
-func (m *Monitor) slowsDown(t *adminapi.Trial) (bool, error) {
+// loweredLimits tells, by the reason of their refusals, which of its account's limits a trial lowers.
+func (m *Monitor) loweredLimits(t *adminapi.Trial) (map[string]bool, error) {
 	var accounts [2]configs.Account
 	for i, version := range []uint64{t.Version - 1, t.Version} {
 		p, err := m.Store.PolicyVersion(version)
 		if err != nil {
-			return false, err
+			return nil, err
 		}
 		for _, a := range policytext.Parse(p.Doc).Accounts {
 			if a.SystemID == t.Account {
@@ -53,7 +56,10 @@ func (m *Monitor) slowsDown(t *adminapi.Trial) (bool, error) {
 		}
 	}
 	old, tried := &accounts[0], &accounts[1]
-	return isLower(tried.Rate, old.Rate) || isLower(tried.Burst, old.Burst) || isLower(tried.Window, old.Window), nil
+	return map[string]bool{
+		refusal.Rate.Name:   isLower(tried.Rate, old.Rate) || isLower(tried.Burst, old.Burst),
+		refusal.Window.Name: isLower(tried.Window, old.Window),
+	}, nil
 }
 
 // isLower compares two limits, where 0 is none.
@@ -73,11 +79,11 @@ func (m *Monitor) count(ctx context.Context, t *adminapi.Trial) error {
 		if err != nil {
 			return err
 		}
-		slower, err := m.slowsDown(t)
+		lowered, err := m.loweredLimits(t)
 		if err != nil {
 			return err
 		}
-		usual = &baseline{t.Version, results, slower}
+		usual = &baseline{t.Version, results, lowered}
 		m.baseline.Store(usual)
 	}
 	current, complete, err := m.countMessages(ctx, t.Account, t.Since, t.Until)
@@ -88,8 +94,8 @@ func (m *Monitor) count(ctx context.Context, t *adminapi.Trial) error {
 		t.Incomplete = wording.FromContext(ctx).Text("policy.trial_gap")
 	}
 	before, during := m.Refused.Between(ctx, dayBefore, t.Since), m.Refused.Between(ctx, t.Since, t.Until)
-	t.Usual = withRefused(usual.results, usual.failures(before.SumOf(t.Account)))
-	t.Current = withRefused(current, usual.failures(during.SumOf(t.Account)))
+	t.Usual = withRefused(usual.results, usual.failures(&before, t.Account))
+	t.Current = withRefused(current, usual.failures(&during, t.Account))
 	for _, u := range during.Unanswered {
 		t.Unanswered = append(t.Unanswered, u.Node)
 	}
