@@ -40,6 +40,15 @@ func (s *Store) recall() {
 // read goes backwards through about limit messages. It stops where a purge has been, because that
 // leaves only the messages with late results.
 func (p *pastCalls) read(tx *bolt.Tx, limit int) error {
+	gaps, err := readGaps(bktMeta.find(tx))
+	if err != nil {
+		return err
+	}
+	skippedFrom := map[uint64]uint64{} // Each new leader skips numbers.
+	for _, g := range gaps {
+		skippedFrom[g.last] = cmp.Or(skippedFrom[g.after], g.after)
+	}
+
 	messages, calls := readMessages(tx), bktAttempts.find(tx).Cursor()
 	var later uint64
 	for k, raw := calls.Last(); k != nil; k, raw = calls.Prev() {
@@ -49,8 +58,8 @@ func (p *pastCalls) read(tx *bolt.Tx, limit int) error {
 			return fmt.Errorf("attempt %d: %w", id, err)
 		}
 		call.id, p.lastCall = AttemptID(id), cmp.Or(p.lastCall, call.begun)
-		afterGap := later != 0 && id != later-1
-		if limit <= 0 || afterGap || !p.add(&call, messages) {
+		nextIsPurged := later != 0 && id != cmp.Or(skippedFrom[later-1], later-1)
+		if limit <= 0 || nextIsPurged || !p.add(&call, messages) {
 			p.missedUpTo = call.begun
 			return nil
 		}

@@ -41,6 +41,8 @@ func TestObserverLearnsThePast(t *testing.T) {
 		o.pastCalls = pastCalls{}
 	}
 	h.callAndDeliver(1, 1)
+	h.apply(&Skip{}) // two restarts
+	h.apply(&Skip{})
 	at := h.callAndDeliver(2, 1)
 	ObservePhones(h.Store, o)
 	want("the registration", at)

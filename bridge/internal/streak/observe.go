@@ -84,9 +84,10 @@ func (c *Counts) addPastResult(account string, r result) {
 	defer a.mu.Unlock()
 	a.failures.addOther(r)
 	a.losses.addOther(r)
+	a.keepPhone(r)
 	if r.fate == delivered {
 		a.endRow(r)
-		a.keepPhone(r)
+		a.messages.add(false, 0, latestMessages)
 	}
 }
 

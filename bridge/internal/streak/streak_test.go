@@ -266,6 +266,15 @@ func play(c *Counts, event, phone string, mark int64) {
 		c.UsePolicy(testPolicy(true))
 	case "snapshot":
 		c.ObservePast(nil, 0, now)
+	case "snapshot-of-phones-off":
+		past := make([]store.PhoneResult, 2*latestPhones)
+		for i := range past {
+			past[i] = store.PhoneResult{Account: "a", Phone: fmt.Sprint("138", i), Ending: store.EndDelivered, At: mark + int64(i)}
+			if i >= latestPhones {
+				past[i].Ending, past[i].Err = store.EndUndeliverable, "101"
+			}
+		}
+		c.ObservePast(past, 0, now)
 	case "snapshot-of-batch":
 		var past []store.PhoneResult
 		for i := range 190 {
