@@ -133,13 +133,15 @@ func TestDeliveredRepeatCountsWithoutItsTemplate(t *testing.T) {
 	})
 }
 
+// putSigned applies a policy with two signatures, of which sign is the sign_name.
+func (r *rig) putSigned(sign, templates string) {
+	r.putPolicy(strings.NewReplacer("[测试]", "[测试, 新名]", "sign_name: 测试", "sign_name: "+sign, "KEYS", "", "MORE", templates).Replace(keptPolicy))
+	pass(time.Second)
+}
+
 func TestOnlyNamedSignaturesTellRepeatsApart(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
-		put := func(sign, templates string) {
-			r.putPolicy(strings.NewReplacer("[测试]", "[测试, 新名]", "sign_name: 测试", "sign_name: "+sign, "KEYS", "", "MORE", templates).Replace(keptPolicy))
-			pass(time.Second)
-		}
-		put("测试", "")
+		r.putSigned("测试", "")
 		e := r.bind("lab", smpp.Transmitter)
 		e.accepted(labText, phoneOf(1))
 		named := func(m *smpp.SubmitSM) { m.TLVs = m.TLVs.With(0x1402, "新名") }
@@ -147,15 +149,38 @@ func TestOnlyNamedSignaturesTellRepeatsApart(t *testing.T) {
 		e.accepted(labText, phoneOf(3))
 		e.accepted(labText, phoneOf(4))
 		e.accepted(labText, phoneOf(4), named)
-		put("测试", labTemplate)
+		r.putSigned("测试", labTemplate)
 		e.delivered(labText, phoneOf(1))
 		e.delivered(labText, phoneOf(2))
 		e.accepted(labText, phoneOf(3), named)
 		r.wantStates("done can_be_sent can_be_sent can_be_sent can_be_sent")
 
-		put("新名", labTemplate) // The copies for the last two phones would now be equal to the named ones.
+		r.putSigned("新名", labTemplate) // The copies for the last two phones would now be equal to the named ones.
 		r.Again.Kept = keptlist.New(r.state, r.policy, retention)
 		r.wantStates("done can_be_sent under_way can_be_sent= can_be_sent")
+	})
+}
+
+func TestSignaturesOfLongRepeatsAndInWords(t *testing.T) {
+	inRig(t, func(t *testing.T, r *rig) {
+		named := func(sign string) func(*smpp.SubmitSM) {
+			return func(m *smpp.SubmitSM) { m.TLVs = m.TLVs.With(0x1402, sign) }
+		}
+		r.putSigned("测试", "")
+		e := r.bind("lab", smpp.Transmitter)
+		e.accepted(labText, phoneOf(1), named("测试"))
+		e.accepted("报告新名已出，请查收", phoneOf(2))
+		e.accepted("【新名】"+labText, phoneOf(3))
+		r.putSigned("测试", labTemplate)
+		e.acceptedInParts(phoneOf(1))
+		e.accepted("报告新名已出，请查收", phoneOf(2), named("新名"))
+		e.accepted("【新名】"+labText, phoneOf(3))
+		pass(time.Minute)
+		r.wantStates("under_way can_be_sent under_way")
+		r.putSigned("新名", labTemplate)
+		r.wantStates("under_way under_way under_way")
+		r.putSigned("测试", "")
+		r.wantStates("under_way needs_template/no_template under_way")
 	})
 }
 

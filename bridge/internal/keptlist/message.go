@@ -31,7 +31,7 @@ type message struct {
 	// keys has a hash of the text, and one of the template and its values. An equal SMS has at least one
 	// of them. Either is 0 if it is unknown.
 	keys      [2]uint64
-	sign      string // "" until the client or a template gives one
+	sign      string // "" if it is unknown
 	ownSign   bool   // the client has named it
 	template  string
 	matchedBy *policy.Account // the rules that gave the template, if the state has none
@@ -79,7 +79,10 @@ func (l *List) describe(m *message, rules *policy.Account, stored *store.Message
 		m.validUntil = l.clientExpiry(rules, stored)
 	}
 
-	m.sign = strings.Clone(cmp.Or(stored.SignName, matched.SignName))
+	m.sign = strings.Clone(stored.SignName)
+	if m.unmatched { // Today's policy says nothing about a long text that was sent.
+		m.sign = cmp.Or(m.sign, matched.SignName)
+	}
 	m.ownSign = stored.SignName != "" && (m.unmatched || l.hasOwnSignature(stored, text))
 	m.keys, m.template = [2]uint64{}, strings.Clone(matched.TemplateCode)
 	if text != "" {
@@ -150,7 +153,7 @@ func (m *message) repeats(t *message, now time.Time) bool {
 	// A relative schedule moves with its submit.
 	sameSchedule := m.sendAt != 0 && (near(m.sendAt, t.sendAt) || near(m.sendAt-m.submittedAt, t.sendAt-t.submittedAt))
 	switch {
-	case (t.ownSign || m.ownSign) && t.sign != m.sign: // A new sign_name alone makes no other SMS.
+	case (t.ownSign || m.ownSign) && m.sign != "" && t.sign != m.sign: // A new sign_name alone makes no other SMS.
 		return false
 	case m.isCopy && m.sendAt != 0, m.isKept && m.sendAt > now.UnixMilli():
 		return sameSchedule

@@ -1,7 +1,9 @@
 package keptlist
 
 import (
+	"slices"
 	"strings"
+	"unicode"
 
 	"smppbridge/configs"
 	"smppbridge/store"
@@ -10,7 +12,8 @@ import (
 // hasOwnSignature reports whether the client of a message with a template has named its signature. If
 // the text is erased, the message's keys decide alone.
 func (l *List) hasOwnSignature(m *store.Message, text string) bool {
-	if text == "" || strings.Contains(text, m.SignName) {
+	isBracket := func(r rune) bool { return unicode.In(r, unicode.Ps, unicode.Pe) }
+	if text == "" || slices.Contains(strings.FieldsFunc(text, isBracket), m.SignName) {
 		return false
 	}
 	usual, known := l.signNamesAt(m.PolicyVersion)[m.Account]
