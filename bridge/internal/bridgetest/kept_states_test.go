@@ -133,6 +133,10 @@ func TestDeliveredRepeatCountsWithoutItsTemplate(t *testing.T) {
 	})
 }
 
+func signedBy(sign string) func(*smpp.SubmitSM) {
+	return func(m *smpp.SubmitSM) { m.TLVs = m.TLVs.With(0x1402, sign) }
+}
+
 // putSigned applies a policy with two signatures, of which sign is the sign_name.
 func (r *rig) putSigned(sign, templates string) {
 	r.putPolicy(strings.NewReplacer("[测试]", "[测试, 新名]", "sign_name: 测试", "sign_name: "+sign, "KEYS", "", "MORE", templates).Replace(keptPolicy))
@@ -144,7 +148,7 @@ func TestOnlyNamedSignaturesTellRepeatsApart(t *testing.T) {
 		r.putSigned("测试", "")
 		e := r.bind("lab", smpp.Transmitter)
 		e.accepted(labText, phoneOf(1))
-		named := func(m *smpp.SubmitSM) { m.TLVs = m.TLVs.With(0x1402, "新名") }
+		named := signedBy("新名")
 		e.accepted(labText, phoneOf(2), named)
 		e.accepted(labText, phoneOf(3))
 		e.accepted(labText, phoneOf(4))
@@ -163,17 +167,14 @@ func TestOnlyNamedSignaturesTellRepeatsApart(t *testing.T) {
 
 func TestSignaturesOfLongRepeatsAndInWords(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
-		named := func(sign string) func(*smpp.SubmitSM) {
-			return func(m *smpp.SubmitSM) { m.TLVs = m.TLVs.With(0x1402, sign) }
-		}
 		r.putSigned("测试", "")
 		e := r.bind("lab", smpp.Transmitter)
-		e.accepted(labText, phoneOf(1), named("测试"))
+		e.accepted(labText, phoneOf(1), signedBy("测试"))
 		e.accepted("报告新名已出，请查收", phoneOf(2))
 		e.accepted("【新名】"+labText, phoneOf(3))
 		r.putSigned("测试", labTemplate)
 		e.acceptedInParts(phoneOf(1))
-		e.accepted("报告新名已出，请查收", phoneOf(2), named("新名"))
+		e.accepted("报告新名已出，请查收", phoneOf(2), signedBy("新名"))
 		e.accepted("【新名】"+labText, phoneOf(3))
 		pass(time.Minute)
 		r.wantStates("under_way can_be_sent under_way")
@@ -181,6 +182,20 @@ func TestSignaturesOfLongRepeatsAndInWords(t *testing.T) {
 		r.wantStates("under_way under_way under_way")
 		r.putSigned("测试", "")
 		r.wantStates("under_way needs_template/no_template under_way")
+	})
+}
+
+func TestUnsignedTextsDoNotRepeatANamedOne(t *testing.T) {
+	inRig(t, func(t *testing.T, r *rig) {
+		r.putSigned("测试", "")
+		e := r.bind("lab", smpp.Transmitter)
+		e.accepted(labText, signedBy("新名"))
+		e.accepted(labText)
+		r.wantStates("needs_template/no_template needs_template/no_template")
+		r.putSigned("测试", labTemplate)
+		e.acceptedInParts()
+		pass(time.Minute)
+		r.wantStates("can_be_sent under_way")
 	})
 }
 

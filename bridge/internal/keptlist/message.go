@@ -79,11 +79,11 @@ func (l *List) describe(m *message, rules *policy.Account, stored *store.Message
 		m.validUntil = l.clientExpiry(rules, stored)
 	}
 
-	m.sign = strings.Clone(stored.SignName)
-	if m.unmatched { // Today's policy says nothing about a long text that was sent.
-		m.sign = cmp.Or(m.sign, matched.SignName)
+	m.sign, m.ownSign = cmp.Or(stored.SignName, matched.SignName), stored.SignName != ""
+	if !m.unmatched {
+		m.sign, m.ownSign = l.sentSignature(stored, text, m.sign)
 	}
-	m.ownSign = stored.SignName != "" && (m.unmatched || l.hasOwnSignature(stored, text))
+	m.sign = strings.Clone(m.sign)
 	m.keys, m.template = [2]uint64{}, strings.Clone(matched.TemplateCode)
 	if text != "" {
 		m.keys[0] = maphash.String(l.seed, text)
@@ -153,7 +153,7 @@ func (m *message) repeats(t *message, now time.Time) bool {
 	// A relative schedule moves with its submit.
 	sameSchedule := m.sendAt != 0 && (near(m.sendAt, t.sendAt) || near(m.sendAt-m.submittedAt, t.sendAt-t.submittedAt))
 	switch {
-	case (t.ownSign || m.ownSign) && m.sign != "" && t.sign != m.sign: // A new sign_name alone makes no other SMS.
+	case (t.ownSign || m.ownSign) && t.sign != m.sign: // A new sign_name alone makes no other SMS.
 		return false
 	case m.isCopy && m.sendAt != 0, m.isKept && m.sendAt > now.UnixMilli():
 		return sameSchedule

@@ -1,7 +1,7 @@
 package keptlist
 
 import (
-	"slices"
+	"cmp"
 	"strings"
 	"unicode"
 
@@ -9,15 +9,28 @@ import (
 	"smppbridge/store"
 )
 
-// hasOwnSignature reports whether the client of a message with a template has named its signature. If
-// the text is erased, the message's keys decide alone.
-func (l *List) hasOwnSignature(m *store.Message, text string) bool {
-	isBracket := func(r rune) bool { return unicode.In(r, unicode.Ps, unicode.Pe) }
-	if text == "" || slices.Contains(strings.FieldsFunc(text, isBracket), m.SignName) {
-		return false
+// sentSignature returns the signature of a message with a template, and whether its client has named
+// it. likely is the stored signature, or else that of today's policy.
+func (l *List) sentSignature(m *store.Message, text, likely string) (sign string, own bool) {
+	if text == "" || inBrackets(text, likely) { // Without a text, the message's keys decide alone.
+		return likely, false
 	}
 	usual, known := l.signNamesAt(m.PolicyVersion)[m.Account]
-	return known && m.SignName != usual
+	if !known {
+		return likely, false
+	}
+	sign = cmp.Or(m.SignName, usual) // A long text stores only a named one.
+	return sign, sign != usual
+}
+
+func inBrackets(text, name string) bool {
+	unify := func(r rune) rune {
+		if unicode.In(r, unicode.Ps, unicode.Pe) {
+			return '('
+		}
+		return r
+	}
+	return strings.Contains(strings.Map(unify, text), strings.Map(unify, "("+name+")"))
 }
 
 // signNamesAt returns each account's sign_name in a policy version, or none if that cannot be read.
