@@ -158,6 +158,7 @@ func (a *account) addToRow(r result) {
 }
 
 // keepPhone keeps the phones that were called last. It returns false if the phone has a later result.
+// Among the phones of one call, the hashes choose a random sample, whatever the order of the reports.
 func (a *account) keepPhone(r result) bool {
 	if i := slices.IndexFunc(a.phones, func(p result) bool { return p.phone == r.phone }); i >= 0 {
 		if a.phones[i].sentAt > r.sentAt {

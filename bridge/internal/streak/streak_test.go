@@ -281,6 +281,7 @@ func play(c *Counts, event, phone string, mark int64) {
 			past = append(past, store.PhoneResult{Account: "a", Phone: fmt.Sprint("138", i), Ending: store.EndDelivered, At: mark + 1})
 		}
 		past[0].Ending, past[0].Err = store.EndUndeliverable, "101"
+		past[0].At = mark // At the batch's time, chance could make it one of the latest phones.
 		past = append(past, store.PhoneResult{Account: "a", Ending: store.EndRejected, Err: "111", At: mark + 2})
 		c.ObservePast(past, 0, now)
 	case "scrape":
