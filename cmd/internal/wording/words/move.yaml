@@ -63,7 +63,7 @@ move.detail.unsure: ["Texts checked: {2}. The bridge would accept all.", "共检
 move.answer.changed: ["All would be sent, but {1} would arrive changed", "都能发出，但有 {1} 条内容会改变"]
 move.detail.changed: ["Texts checked: {2}.", "共检查 {2} 条。"]
 move.answer.fallback: ["All would be sent, but {1} only by the fallback template", "都能发出，但有 {1} 条要靠兜底模板"]
-move.detail.fallback: ["Texts checked: {2}. Alibaba Cloud can refuse a long text in that template.", "共检查 {2} 条。兜底模板中的长内容可能被阿里云拒绝。"]
+move.detail.fallback: ["Texts checked: {2}. If that template goes to Alibaba Cloud, a long text can be refused.", "共检查 {2} 条。兜底模板若经阿里云发送，较长的内容可能被拒绝。"]
 move.answer.sample_complete: ["All collected texts have a template", "收集的短信已不缺模板"]
 move.detail.sample_complete: ["Texts in the sample: {2}. All would be sent unchanged now.", "样本共 {2} 条，现在都能按原文发出。"]
 move.answer.estimated: ["All checked texts have a template", "抽查的短信已不缺模板"]
