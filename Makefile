@@ -3,6 +3,7 @@
 #              PKG=./bridge/outcome tests only that package
 # make released  compares names, data and behaviour with the releases; it needs the git history
 # make race    runs the race detector on the packages of a message's way; LONG=1 runs it on everything
+#              EXCEPT=./store leaves out that package
 # make check   runs the linters and "make race"; use it before a commit
 # make manual  writes the generated parts of the manual, and configs/alerts.yml
 # make simulate SEEDS=200  runs three nodes under seeded faults, in fake time; FROM=N starts at that seed
@@ -211,7 +212,7 @@ simulate: go-version
 # The detector makes the tests compute more than they wait. With more than four at once, their nodes would stall.
 FEW = $(if $(findstring -parallel,$(TESTFLAGS)),,-parallel 4)
 RACE_TEST = CGO_ENABLED=1 $(GOTEST) -p 3 $(FEW) $(RACE) $(if $(LONG),,-short)
-RACE_PACKAGES = $(or $(PKG),$(if $(LONG),$(PACKAGES),$(MESSAGE_WAY)))
+RACE_PACKAGES = $(filter-out $(EXCEPT),$(or $(PKG),$(if $(LONG),$(PACKAGES),$(MESSAGE_WAY))))
 REAL_TIME = ./cluster $(addprefix ./cmd/,smppbridged smppbridged/internal/nodetest smppctl smppload interop clustertest internal/e2e/%)
 ALL_THREADS = $(if $(LONG),$(filter $(REAL_TIME),$(RACE_PACKAGES)))
 ONE_THREAD = $(filter-out $(ALL_THREADS),$(RACE_PACKAGES))
