@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"smppbridge/cmd/internal/accounterror"
 	"smppbridge/cmd/internal/adminapi"
 )
 
@@ -178,6 +179,22 @@ func TestAccountCausesKeepTheirReleasedIDs(t *testing.T) {
 		InvalidTimeStamp.* FailedOperation\.InsufficientBalanceInSmsPackage AuthFailure tencent`) {
 		if !slices.ContainsFunc(Of("RouteStopped").Conditions, func(c *Condition) bool { return c.Variant == variant }) {
 			t.Errorf("no condition has the variant %s", variant)
+		}
+	}
+}
+
+// A route still counts as working after the first call with a revoked key.
+func TestFirstRefusalAdvisesByItsCause(t *testing.T) {
+	for cause, want := range map[accounterror.Cause]string{
+		accounterror.BadKey:     "Put a valid key",
+		accounterror.WrongClock: "Set the clock",
+		accounterror.NoBalance:  "Numbers abroad",
+		{}:                      "Numbers abroad",
+	} {
+		c := accountRefusal("aliyun", "", with("class", "account"), cause)
+		c.attach(Of("RouteStopped"))
+		if got := c.Partly.Problem("main", 1, time.Time{}).NextEnglish; !strings.Contains(got, want) {
+			t.Errorf("advice for %q = %q, want %q in it", cause.Clause, got, want)
 		}
 	}
 }

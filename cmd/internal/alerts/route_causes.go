@@ -70,12 +70,16 @@ func accountRefusal(provider, variant string, calls Filter, cause accounterror.C
 	if cause.Clause != "" {
 		suffix = ".cause"
 	}
+	next, partlyNext := strings.TrimPrefix(cause.Step, "next."), "RouteStopped.partly"
+	if cause.DependsOnMachine { // A key, an address or a clock has the same cure for all numbers.
+		partlyNext = next
+	}
 	return &Condition{
 		Variant: variant,
 		Value:   increase(provider+"_calls_total", 5, calls), Over: accountAccepted,
 		// A route that sends has refused only some messages, such as those abroad.
 		Traffic: routeSends,
-		Partly:  &Condition{Words: "RouteStopped.partly" + suffix, Inserts: inserts, Next: "RouteStopped.partly"},
-		Words:   "RouteStopped" + suffix, Inserts: inserts, Next: strings.TrimPrefix(cause.Step, "next."),
+		Partly:  &Condition{Words: "RouteStopped.partly" + suffix, Inserts: inserts, Next: partlyNext},
+		Words:   "RouteStopped" + suffix, Inserts: inserts, Next: next,
 	}
 }
