@@ -22,6 +22,7 @@ func TestMain(m *testing.M) {
 		var stop context.CancelFunc
 		chromium, stop = chromedp.NewContext(context.Background(), chromedp.WithAllocatorOptions(
 			chromedp.DisableGPU, chromedp.Flag("disable-lcd-text", true), chromedp.Flag("disable-software-rasterizer", true),
+			chromedp.Env("LC_ALL=C.UTF-8"), // In the locale C, it cannot upload a file with a Chinese name.
 			// Disable features that start extra processes for each window or page.
 			chromedp.Flag("disable-features", "Translate,BackForwardCache,RenderDocument,SpareRendererForSitePerProcess,"+
 				"InitialWebUI,WebUIReloadButton,WebUIOmniboxPopup,WebUIOmniboxAimPopup"),
