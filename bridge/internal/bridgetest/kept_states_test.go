@@ -199,6 +199,29 @@ func TestUnsignedTextsDoNotRepeatANamedOne(t *testing.T) {
 	})
 }
 
+func TestNewSignNameLeavesEarlierRepeatsAlone(t *testing.T) {
+	inRig(t, func(t *testing.T, r *rig) {
+		r.putSigned("测试", "")
+		e := r.bind("lab", smpp.Transmitter)
+		e.accepted("【新名】"+labText, phoneOf(1))
+		e.accepted(labText, phoneOf(2))
+		r.putSigned("测试", labTemplate)
+		e.acceptedInParts(phoneOf(1))
+		e.accepted(labText, phoneOf(2))
+		pass(time.Minute)
+		r.putSigned("新名", labTemplate)
+		r.wantStates("can_be_sent under_way")
+
+		for i := range store.KeptPolicies + 1 {
+			r.putSigned("新名", fmt.Sprintln(labTemplate, "\n#", i))
+		}
+		r.Again.Kept = keptlist.New(r.state, r.policy, retention)
+		if got := r.keptTexts()[1].State; got != "under_way" {
+			t.Errorf("without its repeat's policy version, the text is %s, want under_way", got)
+		}
+	})
+}
+
 func TestCopyThatDedupeStopsEndsTheWait(t *testing.T) {
 	inKept(t, "", func(t *testing.T, r *rig, e *esme) {
 		r.putKept("dedupe: 1h", labTemplate)

@@ -89,7 +89,7 @@ func (l *List) describe(m *message, rules *policy.Account, stored *store.Message
 		m.keys[0] = maphash.String(l.seed, text)
 	}
 	if matched.Params != "" {
-		m.keys[1] = maphash.Comparable(l.seed, [...]string{matched.SignName, matched.TemplateCode, matched.Params})
+		m.keys[1] = maphash.Comparable(l.seed, [...]string{m.sign, matched.TemplateCode, matched.Params})
 	}
 }
 
