@@ -188,6 +188,7 @@ func TestFirstRefusalAdvisesByItsCause(t *testing.T) {
 	for cause, want := range map[accounterror.Cause]string{
 		accounterror.BadKey:     "Put a valid key",
 		accounterror.WrongClock: "Set the clock",
+		accounterror.Limit:      "raise the sending limit",
 		accounterror.NoBalance:  "Numbers abroad",
 		{}:                      "Numbers abroad",
 	} {

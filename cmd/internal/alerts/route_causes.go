@@ -71,7 +71,7 @@ func accountRefusal(provider, variant string, calls Filter, cause accounterror.C
 		suffix = ".cause"
 	}
 	next, partlyNext := strings.TrimPrefix(cause.Step, "next."), "RouteStopped.partly"
-	if cause.DependsOnMachine { // A key, an address or a clock has the same cure for all numbers.
+	if next != "" && cause.Step != accounterror.NoBalance.Step { // Only the credit has another cure abroad.
 		partlyNext = next
 	}
 	return &Condition{
