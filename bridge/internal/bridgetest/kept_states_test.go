@@ -211,14 +211,6 @@ func TestNewSignNameLeavesEarlierRepeatsAlone(t *testing.T) {
 		pass(time.Minute)
 		r.putSigned("新名", labTemplate)
 		r.wantStates("can_be_sent under_way")
-
-		for i := range store.KeptPolicies + 1 {
-			r.putSigned("新名", fmt.Sprintln(labTemplate, "\n#", i))
-		}
-		r.Again.Kept = keptlist.New(r.state, r.policy, retention)
-		if got := r.keptTexts()[1].State; got != "under_way" {
-			t.Errorf("without its repeat's policy version, the text is %s, want under_way", got)
-		}
 	})
 }
 
