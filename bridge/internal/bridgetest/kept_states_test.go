@@ -199,21 +199,6 @@ func TestUnsignedTextsDoNotRepeatANamedOne(t *testing.T) {
 	})
 }
 
-func TestNewSignNameLeavesEarlierRepeatsAlone(t *testing.T) {
-	inRig(t, func(t *testing.T, r *rig) {
-		r.putSigned("测试", "")
-		e := r.bind("lab", smpp.Transmitter)
-		e.accepted("【新名】"+labText, phoneOf(1))
-		e.accepted(labText, phoneOf(2))
-		r.putSigned("测试", labTemplate)
-		e.acceptedInParts(phoneOf(1))
-		e.accepted(labText, phoneOf(2))
-		pass(time.Minute)
-		r.putSigned("新名", labTemplate)
-		r.wantStates("can_be_sent under_way")
-	})
-}
-
 func TestCopyThatDedupeStopsEndsTheWait(t *testing.T) {
 	inKept(t, "", func(t *testing.T, r *rig, e *esme) {
 		r.putKept("dedupe: 1h", labTemplate)

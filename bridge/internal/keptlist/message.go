@@ -89,7 +89,8 @@ func (l *List) describe(m *message, rules *policy.Account, stored *store.Message
 		m.keys[0] = maphash.String(l.seed, text)
 	}
 	if matched.Params != "" {
-		m.keys[1] = maphash.Comparable(l.seed, [...]string{m.sign, matched.TemplateCode, matched.Params})
+		// A long text does not store the sign_name under which it was sent, so today's stands for it.
+		m.keys[1] = maphash.Comparable(l.seed, [...]string{matched.SignName, matched.TemplateCode, matched.Params})
 	}
 }
 
