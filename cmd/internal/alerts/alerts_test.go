@@ -189,6 +189,7 @@ func TestFirstRefusalAdvisesByItsCause(t *testing.T) {
 		accounterror.BadKey:     "Put a valid key",
 		accounterror.WrongClock: "Set the clock",
 		accounterror.Limit:      "raise the sending limit",
+		accounterror.NotOpened:  "Numbers abroad",
 		accounterror.NoBalance:  "Numbers abroad",
 		{}:                      "Numbers abroad",
 	} {

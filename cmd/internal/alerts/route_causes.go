@@ -70,9 +70,11 @@ func accountRefusal(provider, variant string, calls Filter, cause accounterror.C
 	if cause.Clause != "" {
 		suffix = ".cause"
 	}
-	next, partlyNext := strings.TrimPrefix(cause.Step, "next."), "RouteStopped.partly"
-	if next != "" && cause.Step != accounterror.NoBalance.Step { // Only the credit has another cure abroad.
-		partlyNext = next
+	next := strings.TrimPrefix(cause.Step, "next.")
+	partlyNext := next
+	switch cause.Step {
+	case "", accounterror.NoBalance.Step, accounterror.NotOpened.Step: // These may concern only numbers abroad.
+		partlyNext = "RouteStopped.partly"
 	}
 	return &Condition{
 		Variant: variant,
