@@ -199,6 +199,20 @@ func TestUnsignedTextsDoNotRepeatANamedOne(t *testing.T) {
 	})
 }
 
+func TestLongRepeatCountsUnderItsMatchedSignature(t *testing.T) {
+	inRig(t, func(t *testing.T, r *rig) {
+		r.putSigned("测试", "")
+		e := r.bind("lab", smpp.Transmitter)
+		e.accepted("【新名】" + labText)
+		e.accepted(labText)
+		r.putSigned("测试", labTemplate)
+		e.accepted("【 新名 】", udh8(1, 2, 1))
+		e.accepted(labText, udh8(1, 2, 2))
+		pass(time.Minute)
+		r.wantStates("under_way can_be_sent")
+	})
+}
+
 func TestCopyThatDedupeStopsEndsTheWait(t *testing.T) {
 	inKept(t, "", func(t *testing.T, r *rig, e *esme) {
 		r.putKept("dedupe: 1h", labTemplate)
