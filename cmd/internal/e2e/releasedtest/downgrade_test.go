@@ -100,7 +100,7 @@ func TestGoBackWithBackup(t *testing.T) {
 }
 
 // The example files show every key, so the old smppctl finds all new keys in them. Without the tag
-// "since", a held cluster would accept a new key of the policy.
+// "since" above the release's cluster version, a held cluster would accept a new key of the policy.
 func TestGoBackNamesEveryNewKey(t *testing.T) {
 	t.Parallel()
 	old := newestRelease(t)
@@ -119,9 +119,15 @@ func TestGoBackNamesEveryNewKey(t *testing.T) {
 			if !strings.Contains(table, key[1]+"`") {
 				t.Errorf("upgrade.md does not say to remove %s, which %s does not know", key[1], old.commit)
 			}
-			tags := fmt.Sprintf(`yaml:"%s" since:"%d"`, key[1], workingTree().version)
-			if args[0] == "policy" && !strings.Contains(workingTree().file(t, "configs/policy.go"), tags) {
+			if args[0] != "policy" {
+				continue
+			}
+			tags := fmt.Sprintf(`yaml:"%s" since:"%d"`, key[1], old.version+1)
+			if !strings.Contains(workingTree().file(t, "configs/policy.go"), tags) {
 				t.Errorf("configs/policy.go has no field with %s", tags)
+			}
+			if workingTree().version <= old.version {
+				t.Errorf("the new key %s needs a cluster version above %d, which is released", key[1], old.version)
 			}
 		}
 	}
