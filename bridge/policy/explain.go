@@ -4,8 +4,10 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
+	"smppbridge/bridge/internal/sentparams"
 	"smppbridge/bridge/template"
 	"smppbridge/configs"
 	"smppbridge/smpp"
@@ -34,7 +36,7 @@ type TextMatch struct {
 	Fallback bool   `json:"fallback,omitempty"` // the fallback template carries the whole text
 	// SentParams holds the parameters as the API receives them, if they differ from Params. The
 	// bridge converts full-width characters to half-width in one-time codes, amounts and phone
-	// numbers.
+	// numbers. Alibaba Cloud's China site gets only the variables of the approved_text.
 	SentParams string `json:"sent_params,omitempty"`
 }
 
@@ -101,7 +103,14 @@ func (x *Explainer) Decide(text string) Verdict {
 	found, err := a.findTemplate(text, namedContent{})
 	shortened := err != nil
 	if err == nil && found.Params != msg.Params && found.APIParams() == msg.Params {
-		v.Match.Params, v.Match.SentParams = found.Params, msg.Params
+		v.Match.Params = found.Params
+	}
+	sent := msg.Params
+	if x.mayUseChinaSite() {
+		sent = sentparams.For(configs.KindDysmsapi, &t.Template, sent)
+	}
+	if sent != v.Match.Params {
+		v.Match.SentParams = sent
 	}
 	// A text can also match the fallback template in the normal way. Fallback then stays false.
 	if t == a.fallback {
@@ -114,6 +123,13 @@ func (x *Explainer) Decide(text string) Verdict {
 		}
 	}
 	return v
+}
+
+// mayUseChinaSite reports whether the account has a route of kind dysmsapi. An Explainer without an
+// account has no routes, and assumes that kind.
+func (x *Explainer) mayUseChinaSite() bool {
+	routes := x.account.AllowedRoutes
+	return len(routes) == 0 || slices.ContainsFunc(routes, func(r *Route) bool { return r.Kind == configs.KindDysmsapi })
 }
 
 func refusedVerdict(err error) Verdict {

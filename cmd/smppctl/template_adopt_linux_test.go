@@ -1,6 +1,7 @@
 package main
 
 import (
+	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"net/http/httputil"
@@ -76,5 +77,35 @@ func TestCommandsTakeTheFlagsThatTheyAdvise(t *testing.T) {
 		wantTemplateOutput(t, command, "", "choose one with --column")
 		wantTemplateOutput(t, command+" --column 2", "", "3 texts")
 		wantTemplateOutput(t, command+" --from text", "", "3 texts")
+	}
+}
+
+// The draft for a bank's code leaves out the payee and the amount. The simulator rejects a call that
+// still carries them.
+func TestBankCodesAreDeliveredAfterOnboarding(t *testing.T) {
+	t.Parallel()
+	n := startDevNode(t, "--approve")
+	n.usePricedPolicy()
+	text := func(i int) string {
+		payee := string([]rune("赵钱孙李周吴郑王冯陈")[i%10]) + string([]rune("伟芳娜敏静磊洋勇艳杰涛")[i%11])
+		return fmt.Sprintf("【速通银行】您正在向%s转账%d.%02d元，验证码%06d，5分钟内有效，请勿告诉他人。", payee, 10+i*37, i%100, 100003+i*4391)
+	}
+	var texts strings.Builder
+	for i := range 200 {
+		texts.WriteString(text(i) + "\n")
+	}
+	dir := t.TempDir()
+	n.check(os.WriteFile(dir+"/texts.txt", []byte(texts.String()), 0o600))
+	n.check(os.WriteFile(dir+"/key", []byte("sim-key\nsim-secret\n"), 0o600))
+	drafts := dir + "/drafts.yaml"
+	api := " --plain --key-file " + dir + "/key --endpoint " + n.addrs["simulator"]
+	wantTemplateOutput(t, "draft "+dir+"/texts.txt -o "+drafts, "", "200 texts")
+	wantTemplateOutput(t, "review "+drafts, "y\n", "1 of 1")
+	wantTemplateOutput(t, "file "+drafts+api, "y", "is filed")
+	wantTemplateOutput(t, "follow "+drafts+api, "", "1 approved")
+	wantTemplateOutput(t, "adopt "+drafts+" --account shop --http "+n.addrs["HTTP"], "", "New templates: 1.")
+	wantParts(t, n.run("policy show"), "approved_text:")
+	for i := range 3 {
+		n.send(fmt.Sprint("1380013000", i), text(200+i), "DELIVRD")
 	}
 }

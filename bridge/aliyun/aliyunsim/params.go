@@ -2,7 +2,9 @@ package aliyunsim
 
 import (
 	"encoding/json"
+	"slices"
 	"strings"
+	"unicode"
 	"unicode/utf8"
 
 	matcher "smppbridge/bridge/template"
@@ -104,6 +106,27 @@ func (t *template) checkParams(sign string, params []param) (length int, bad *ap
 		return 0, businessError("isv.PARAM_LENGTH_LIMIT", "短信内容超出长度限制")
 	}
 	return length, nil
+}
+
+// maxUnusedValue is the greatest length of a value that the template does not use, in characters.
+const maxUnusedValue = 35
+
+// checkUnused validates the values for which t has no variable. No document says that the China
+// site does so, but users report these two errors.
+func (t *template) checkUnused(params []param) *apiError {
+	isSpecial := func(r rune) bool { return r > unicode.MaxASCII || !unicode.IsLetter(r) && !unicode.IsDigit(r) }
+	for _, p := range params {
+		isUsed := slices.ContainsFunc(t.variables, func(v variable) bool { return v.name == p.name })
+		isAlphanumeric := p.value != "" && !strings.ContainsFunc(p.value, isSpecial)
+		switch {
+		case isUsed:
+		case t.Type == TypeCode && !isAlphanumeric:
+			return invalidParameters()
+		case utf8.RuneCountInString(p.value) > maxUnusedValue:
+			return businessError("isv.PARAM_LENGTH_LIMIT", "参数超出长度限制")
+		}
+	}
+	return nil
 }
 
 // check validates a value against the variable's rule. The argument n is the value's length in

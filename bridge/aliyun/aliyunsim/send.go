@@ -177,6 +177,9 @@ func (s *Server) check(a *account, m message) (checked, *apiError) {
 	}
 	var bad *apiError
 	out.length, bad = t.checkParams(sign.Name, params)
+	if bad == nil && s.version != internationalVersion {
+		bad = t.checkUnused(params)
+	}
 	return out, bad
 }
 

@@ -3,6 +3,7 @@ package templatecmd
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -112,7 +113,11 @@ func PrintExplanation(out io.Writer, words *wording.Language, e *adminapi.Explan
 	m := e.Match
 	if m != nil && !m.Fallback {
 		linef("match: template %s, signature %s, parameters %s", m.Template, m.SignName, m.Params)
-		if m.SentParams != "" {
+		switch {
+		case m.SentParams == "":
+		case countValues(m.SentParams) < countValues(m.Params):
+			linef("sent to Alibaba Cloud for approved_text: %s", m.SentParams)
+		default:
 			linef("sent in half width: %s", m.SentParams)
 		}
 	} else {
@@ -147,4 +152,11 @@ func EscapeInvisible(s string) string {
 		}
 	}
 	return b.String()
+}
+
+// countValues returns the number of values in a TemplateParam.
+func countValues(params string) int {
+	var values map[string]string
+	_ = json.Unmarshal([]byte(params), &values) // The bridge itself has encoded them.
+	return len(values)
 }

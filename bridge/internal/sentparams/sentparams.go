@@ -1,0 +1,47 @@
+// Package sentparams selects the values of a message that a call carries.
+//
+// A client's text can have variables that the approved template lacks, such as the payee and the
+// amount beside a one-time code. Users report that Alibaba Cloud's China site validates every value
+// of TemplateParam, used or not, and allows only letters and digits in a template for codes. One
+// unused value would then fail the message.
+package sentparams
+
+import (
+	"encoding/json"
+	"slices"
+	"strings"
+
+	"smppbridge/configs"
+)
+
+// For returns the TemplateParam that a route of the given kind sends for a message with template t
+// and the stored params. The values keep their order and encoding.
+//
+// Only the policy's approved_text decides, because the provider's catalog can be stale or absent.
+// Other kinds of routes get all values: their templates have their own wording.
+func For(kind string, t *configs.Template, params string) string {
+	if kind != configs.KindDysmsapi || t.ApprovedText == "" {
+		return params
+	}
+	used := configs.VariableNames(t.ApprovedText)
+	in := json.NewDecoder(strings.NewReader(params))
+	if first, _ := in.Token(); first != json.Delim('{') { // The message has no parameters.
+		return params
+	}
+	var members []string
+	for in.More() {
+		key, err := in.Token()
+		if err != nil {
+			return params
+		}
+		var value json.RawMessage
+		if err := in.Decode(&value); err != nil {
+			return params
+		}
+		name, _ := key.(string)
+		if slices.Contains(used, name) { // The name of a variable needs no escaping.
+			members = append(members, `"`+name+`":`+string(value))
+		}
+	}
+	return "{" + strings.Join(members, ",") + "}"
+}

@@ -1,0 +1,28 @@
+package sentparams
+
+import (
+	"testing"
+
+	"smppbridge/configs"
+)
+
+func TestFor(t *testing.T) {
+	const all = `{"name":"王\"伟<\n","code":"4711","code2":"a,b"}`
+	for _, tt := range []struct{ kind, approved, params, want string }{
+		{configs.KindDysmsapi, "验证码${code}", all, `{"code":"4711"}`},
+		{configs.KindDysmsapi, "${code2}：${name}", all, `{"name":"王\"伟<\n","code2":"a,b"}`},
+		{configs.KindDysmsapi, "${name}的${code}和${code2}", all, all},
+		{configs.KindDysmsapi, "请登录查看", all, `{}`},
+		{configs.KindDysmsapi, "请登录查看", "", ""},
+		{configs.KindDysmsapi, "", all, all},
+		{configs.KindTencent, "验证码${code}", all, all},
+		{configs.KindAliyunIntl, "验证码${code}", all, all},
+		{configs.KindSMPP, "验证码${code}", all, all},
+	} {
+		// The text lacks the names, like a template that was edited after the message was accepted.
+		template := &configs.Template{Text: "${other}", ApprovedText: tt.approved}
+		if got := For(tt.kind, template, tt.params); got != tt.want {
+			t.Errorf("For(%s, %q, %s) = %s, want %s", tt.kind, tt.approved, tt.params, got, tt.want)
+		}
+	}
+}
