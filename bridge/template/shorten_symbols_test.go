@@ -3,6 +3,7 @@ package template
 import (
 	"strings"
 	"testing"
+	"unicode"
 	"unicode/utf8"
 
 	"golang.org/x/text/encoding/simplifiedchinese"
@@ -24,6 +25,9 @@ func TestShortenKeepsMeaningsApart(t *testing.T) {
 					for _, b := range row {
 						v := strings.NewReplacer("A", string(a), "B", string(b)).Replace(layout)
 						got := shorten(v)
+						if a == b && strings.ContainsRune("○◯⚪◇☆", a) {
+							continue // Two bullets mean the same as two filled ones.
+						}
 						if other, taken := sources[got]; taken || got == "" {
 							t.Fatalf("in %d characters, %q and %q both become %q", limit, v, other, got)
 						}
@@ -57,19 +61,50 @@ func TestSubstitutesCostNoWords(t *testing.T) {
 	}
 }
 
+// Each character that shortening adds to a value is one that real accounts are known to send.
+func TestShortenWritesOnlySafeCharacters(t *testing.T) {
+	for _, limit := range []int{5, 35} {
+		shorten := shortener(t, limit)
+		for c := rune(utf8.RuneSelf); c < 0x1FB00; c++ {
+			if !isUnwanted(c) || unicode.Is(unicode.Co, c) {
+				continue
+			}
+			for _, counterpart := range "□■◇◆☆★" {
+				v := "甲" + string(c) + "乙" + string(counterpart) + "甲"
+				isUnsafe := func(r rune) bool {
+					isSafe := r <= unicode.MaxASCII || unicode.Is(unicode.Han, r) || strings.ContainsRune("…—《》", r)
+					return !isSafe && !strings.ContainsRune(v, r)
+				}
+				if got := shorten(v); strings.ContainsFunc(got, isUnsafe) {
+					t.Fatalf("%q in %d characters = %q", v, limit, got)
+				}
+			}
+		}
+	}
+}
+
 func TestShortenWritesWhatSymbolsMean(t *testing.T) {
 	for _, tt := range []struct {
 		max         int
 		value, want string
 	}{
-		{35, "■阳性□阴性", "(√)阳性( )阴性"},
-		{6, "■阳性□阴性", "√阳性×阴性"},
-		{5, "□阳性■阴性", "×阳性…"}, // The tick would seem to belong to the first word.
+		{35, "■阳性□阴性", "(选)阳性( )阴性"},
+		{6, "■阳性□阴性", "选阳性非阴性"},
+		{35, "◆阳性◇阴性", "(*)阳性( )阴性"},
+		{35, "服务★★☆", "服务(*)(*)( )"},
+		{35, "✓男○女", "(是)男( )女"},
+		{35, "□阳性□阴性", "( )阳性( )阴性"},
+		{6, "◇断电◇漏水", "…断电…漏水"},
+		{35, "☆紧急☆漏水", "…紧急…漏水"},
+		{35, "○断电○漏水", "…断电…漏水"},
+		{9, "★注意◇断电☑漏水", "…注意…断电选漏水"},
+		{35, "血糖7.8⬆", "血糖7.8(高)"},
+		{5, "□阳性■阴性", "非阳性…"}, // The tick would seem to belong to the first word.
 		{35, "4.1→6.8", "4.1->6.8"},
 		{7, "4.1→6.8", "4.1》6.8"},
 		{35, "6.8←4.1", "6.8<- 4.1"},
-		{35, "东门🚫通行", "东门×通行"},
-		{35, "备份✔️ 同步❌", "备份√ 同步×"},
+		{35, "东门🚫通行", "东门(禁)通行"},
+		{35, "备份✔️ 同步❌", "备份(是) 同步(否)"},
 		{35, "❷号泵➖5℃", "(2)号泵-5℃"},
 		{35, "■断电 ●漏水", "…断电…漏水"},
 		{35, "♀45岁", "(女)45岁"},
@@ -81,7 +116,7 @@ func TestShortenWritesWhatSymbolsMean(t *testing.T) {
 		{35, "尿蛋白➕➕➕请复查", "尿蛋白+++请复查"},
 		{7, "尿蛋白➕➕➕请复查", "尿蛋白…请复查"}, // One plus is another result.
 		{4, "❶❶号泵", "…号泵"},
-		{5, "①号✅泵❌", "①号√泵×"},
+		{5, "①号✅泵❌", "①号是泵否"},
 	} {
 		if got := shortener(t, tt.max)(tt.value); got != tt.want {
 			t.Errorf("%q in %d characters = %q, want %q", tt.value, tt.max, got, tt.want)

@@ -12,16 +12,22 @@ const (
 	emojiJoiner = '\u200D'
 	emojiStyle  = '\uFE0F'
 
-	emptyBoxes  = "□▢▫▭▯▱◻◽☐⬜"
-	emptyShapes = "○◯◦⚪◇◊☆"
+	filledBoxes   = "■▣▪▬▮▰█◼◾⬛"
+	emptyBoxes    = "□▢▫▭▯▱◻◽☐⬜"
+	filledCircles = "●◉⚫"
+	emptyCircles  = "○◯◦⚪"
+	ticks         = "✓✔✅"
 )
 
-// A meaning holds two ways to write a symbol. Both are in GB 2312. The terse one is not in ASCII, so
-// it never joins its neighbours to a number or an address.
+// A meaning holds two ways to write a symbol. Both use only Chinese characters, ASCII and ordinary
+// punctuation, because the provider may reject the whole message for any other sign. The terse one
+// is in ASCII only if it belongs to the number beside it.
 type meaning struct {
 	spelled string
 	terse   rune
-	filled  bool // The symbol is only a bullet or a mask, unless the value also has an empty shape.
+	// If counterparts is set, the symbol marks a choice only in a value that has one of them.
+	// Otherwise it is a bullet or a mask.
+	counterparts string
 }
 
 var meanings = func() map[rune]meaning {
@@ -30,22 +36,27 @@ var meanings = func() map[rune]meaning {
 		"→⇒⟶⟹⟼⟾⟿▶▷▸▹►▻➔➙➛➜➝➞➟➠➡➢➣➤➥➦➧➨➩➪➫➬➭➮➯➱➲➳➵➸➺➻➼➽➾": {spelled: "->", terse: '》'},
 
 		"←⇐⟵⟸⟻⟽◀◁◂◃◄◅⬅": {spelled: "<- ", terse: '《'}, // Without the blank, 5<-3 has a minus.
-		"↔⇄⇆⇔⟷⟺":        {spelled: "<->", terse: '～'},
-		"⬆⏫➚➶➹🔺🔼📈":      {spelled: "↑", terse: '↑'},
-		"⬇⏬➘➴➷🔻🔽📉":      {spelled: "↓", terse: '↓'},
+		"↔⇄⇆⇔⟷⟺":        {spelled: "<->", terse: '—'},
+		"⬆⏫➚➶➹🔺🔼📈":      {spelled: "(高)", terse: '高'}, // After a number, 升 would mean litres.
+		"⬇⏬➘➴➷🔻🔽📉":      {spelled: "(低)", terse: '低'},
 
-		"■▣▪▬▮▰█◼◾⬛": {spelled: "(√)", terse: '√', filled: true},
-		"●◉⚫◆◈★⭐":    {spelled: "(*)", terse: '＊', filled: true},
-		emptyBoxes:   {spelled: "( )", terse: '×'},
-		emptyShapes:  {spelled: "( )", terse: '×'},
-		"☑":          {spelled: "(√)", terse: '√'},
-		"☒":          {spelled: "(×)", terse: '＊'},
-		"✓✔✅":        {spelled: "√", terse: '√'},
-		"╳☓✕✖✗✘❌❎🚫⛔": {spelled: "×", terse: '×'},
+		filledBoxes:   {spelled: "(选)", terse: '选', counterparts: emptyBoxes + emptyCircles},
+		filledCircles: {spelled: "(*)", terse: '选', counterparts: emptyBoxes + emptyCircles},
+		"◆◈":          {spelled: "(*)", terse: '选', counterparts: "◇◊"},
+		"★⭐":          {spelled: "(*)", terse: '选', counterparts: "☆"},
+		emptyBoxes:    {spelled: "( )", terse: '非'},
+		emptyCircles:  {spelled: "( )", terse: '非', counterparts: filledBoxes + filledCircles + ticks + "☑√⊙"},
+		"◇◊":          {spelled: "( )", terse: '非', counterparts: "◆◈"},
+		"☆":           {spelled: "( )", terse: '非', counterparts: "★⭐"},
+		"☑":           {spelled: "(选)", terse: '选'},
+		"☒╳☓✕✖":       {spelled: "(x)", terse: '叉'}, // These can also mean "chosen" or "times".
+		ticks:         {spelled: "(是)", terse: '是'},
+		"✗✘❌❎":        {spelled: "(否)", terse: '否'},
+		"🚫⛔":          {spelled: "(禁)", terse: '禁'},
 
-		"➕✚": {spelled: "+", terse: '＋'},
-		"➖":  {spelled: "-", terse: '－'},
-		"➗":  {spelled: "÷", terse: '÷'},
+		"➕✚": {spelled: "+", terse: '+'},
+		"➖":  {spelled: "-", terse: '-'},
+		"➗":  {spelled: "/", terse: '/'},
 		"♂":  {spelled: "(男)", terse: Omission}, // A bare letter would join the words beside it.
 		"♀":  {spelled: "(女)", terse: Omission},
 	} {
@@ -53,12 +64,25 @@ var meanings = func() map[rune]meaning {
 			all[c] = m
 		}
 	}
-	for c := '❶'; c <= '➓'; c++ { // three rows from 1 to 10
+	numerals := []rune("壹贰叁肆伍陆柒捌玖拾") // An ordinary numeral would join a number beside it.
+	for c := '❶'; c <= '➓'; c++ {    // three rows from 1 to 10
 		n := (c - '❶') % 10
-		all[c] = meaning{spelled: fmt.Sprintf("(%d)", n+1), terse: 'Ⅰ' + n}
+		all[c] = meaning{spelled: fmt.Sprintf("(%d)", n+1), terse: numerals[n]}
 	}
 	return all
 }()
+
+// decorations tells for each shape in v whether it lacks a counterpart.
+func decorations(v string) map[rune]bool {
+	lone := map[rune]bool{}
+	for _, c := range v {
+		_, isChecked := lone[c]
+		if counterparts := meanings[c].counterparts; counterparts != "" && !isChecked {
+			lone[c] = !strings.ContainsAny(v, counterparts)
+		}
+	}
+	return lone
+}
 
 // Forms holds three ways to write a value without some symbols, from the clearest to the barest.
 // A gap is a row of such symbols and omissions, with the white space around them.
@@ -73,7 +97,7 @@ func Without(v string, unwanted func(rune) bool) Forms {
 	const blanks = " \t\n\f\r"
 	begins := func(c rune) bool { return c == Omission || unwanted(c) }
 	continues := func(c rune) bool { return begins(c) || strings.ContainsRune(blanks, c) }
-	hasEmpty := strings.ContainsAny(v, emptyBoxes+emptyShapes)
+	isDecoration := decorations(v)
 	var spelled, terse, bare strings.Builder
 	for {
 		at := strings.IndexFunc(v, begins)
@@ -81,7 +105,7 @@ func Without(v string, unwanted func(rune) bool) Forms {
 			return Forms{spelled.String() + v, terse.String() + v, bare.String() + v}
 		}
 		words, rest := strings.TrimRight(v[:at], blanks), strings.TrimLeftFunc(v[at:], continues)
-		gap := meaningOfGap(v[len(words):len(v)-len(rest)], hasEmpty)
+		gap := meaningOfGap(v[len(words):len(v)-len(rest)], isDecoration)
 		spelled.WriteString(words + gap.spelled)
 		terse.WriteString(words + string(gap.terse))
 		bare.WriteString(words + string(Omission))
@@ -91,13 +115,13 @@ func Without(v string, unwanted func(rune) bool) Forms {
 
 // meaningOfGap joins the meanings of a gap's symbols. One character cannot stand for a meaning and
 // omitted words, or for two symbols: ➕➕ is not ➕. The terse form is then an omission.
-func meaningOfGap(gap string, hasEmpty bool) meaning {
+func meaningOfGap(gap string, isDecoration map[rune]bool) meaning {
 	var spelled strings.Builder
 	var terse, previous rune
 	mixed := strings.ContainsRune(gap, Omission)
 	for _, c := range gap {
 		m, known := meanings[c]
-		decorates := previous == emojiJoiner || m.filled && !hasEmpty
+		decorates := previous == emojiJoiner || isDecoration[c]
 		switch {
 		case known && !decorates:
 			spelled.WriteString(m.spelled)

@@ -54,7 +54,8 @@ func SpellNumbers(v string) string {
 	var b strings.Builder
 	for _, c := range v {
 		plain := norm.NFKC.String(string(c))
-		if isEnclosed := Uncommon(c) && '①' <= c && c <= '㊿' && plain != string(c); isEnclosed {
+		isEnclosed := Uncommon(c) && '①' <= c && c <= '㊿' && plain != string(c)
+		if isEnclosed && !strings.ContainsFunc(plain, isKorean) {
 			b.WriteString("(" + strings.Trim(plain, "().") + ")")
 		} else {
 			b.WriteRune(c)
@@ -62,3 +63,6 @@ func SpellNumbers(v string) string {
 	}
 	return b.String()
 }
+
+// isKorean selects the enclosed letters that would not become Chinese or ASCII.
+func isKorean(c rune) bool { return unicode.Is(unicode.Hangul, c) }

@@ -158,6 +158,13 @@ var intended = []difference{
 		upgrade: "keep their meaning",
 		applies: outcome.spellsSymbols,
 	},
+	{
+		reason:  "no account is known to send √ and ×, and a lone ◇ is a bullet",
+		last:    "419ab42a",
+		kinds:   []kind{otherContent},
+		upgrade: "only Chinese characters, ASCII and ordinary punctuation",
+		applies: outcome.spellsSymbols,
+	},
 }
 
 // replyMoved reports whether a reply is the same as before, except for the number that it is addressed to.
