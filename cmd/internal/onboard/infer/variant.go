@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"unicode"
+	"unicode/utf8"
 
 	"smppbridge/bridge/template"
 	"smppbridge/cmd/internal/onboard/check"
@@ -88,7 +89,8 @@ func (o Original) newVariant(texts []map[string]division) *drafts.Draft {
 	}
 	for range len(o.Taken) + 1 {
 		d := o.variant(texts, &names)
-		if newError(&drafts.Draft{Class: o.Class, Text: o.Approved}, d) != nil {
+		addsAdjacent := countAdjacent(d.Text) > countAdjacent(o.Approved)
+		if addsAdjacent || newError(&drafts.Draft{Class: o.Class, Text: o.Approved}, d) != nil {
 			break
 		}
 		if !o.Taken[d.Text] {
@@ -97,6 +99,18 @@ func (o Original) newVariant(texts []map[string]division) *drafts.Draft {
 		}
 	}
 	return nil
+}
+
+// countAdjacent counts the pairs of variables without a word between them. Alibaba Cloud's rules
+// exclude adjacent variables, and punctuation does not separate them.
+func countAdjacent(text string) (pairs int) {
+	fixed := drafts.Placeholder.Split(text, -1)
+	for i := 1; i < len(fixed)-1; i++ {
+		if !hasWord(fixed[i]) {
+			pairs++
+		}
+	}
+	return pairs
 }
 
 func (o Original) variant(texts []map[string]division, names *rewording) *drafts.Draft {
@@ -167,7 +181,6 @@ const (
 	emojiForm   = `[※\x{200D}\x{20E3}\x{231A}-\x{23FA}\x{2600}-\x{27BF}\x{2B05}-\x{2B55}\x{FE0F}\x{1F000}-\x{1FBFF}]+`
 	// linkForm has one group: the part that may belong to one customer.
 	linkForm    = `(?i:https?://)?(?:[[:alnum:]-]+\.)+[[:alpha:]]{2,}(?:/(?:[a-z]{1,8}/)*)?([\w/?=&#%:@.+~-]*)[，。；！、）,;!)]?`
-	clauseMarks = "，。；！？、：,;!?"
 	eyeCatchers = "※⚠❗🚨🔔📢📣📌⏰🎉🎊✨\uFE0F" // They only call attention to the words beside them.
 )
 
@@ -177,8 +190,7 @@ var (
 	linkParam     = regexp.MustCompile(`^/[[:alnum:]]{1,8}$`)
 )
 
-// divide makes fixed text of a value's brackets, emoji and domains, and cuts a long rest between its
-// clauses.
+// divide makes fixed text of a value's brackets, emoji and domains.
 func divide(value string) (d division, ok bool) {
 	if needsEmoji(value) {
 		return d, false
@@ -217,26 +229,16 @@ func needsEmoji(value string) bool {
 	return len(found) > 1 || strings.Trim(found[0], eyeCatchers) != "" || !hasWord(value)
 }
 
-// addWords adds a text as few values. It fails if a clause is too long for a variable.
+// addWords adds a text as one value. It fails if the text is too long for a variable.
 func (d *division) addWords(text string) bool {
-	longest := template.DefaultRule().Max
 	words := strings.TrimSpace(text)
+	if utf8.RuneCountInString(words) > template.DefaultRule().Max {
+		return false
+	}
 	before, after, _ := strings.Cut(text, words)
 	d.shape += before
-	rest := []rune(words)
-	for len(rest) > longest {
-		at := longest
-		for at > 0 && !strings.ContainsRune(clauseMarks, rest[at]) {
-			at--
-		}
-		if at == 0 {
-			return false
-		}
-		d.addValue(string(rest[:at]))
-		d.shape, rest = d.shape+string(rest[at]), rest[at+1:]
-	}
-	if len(rest) > 0 {
-		d.addValue(string(rest))
+	if words != "" {
+		d.addValue(words)
 	}
 	d.shape += after
 	return true

@@ -36,7 +36,6 @@ func (s *site) fileAndAdd(t *testing.T, texts []string) Report {
 }
 
 func TestOneRefusedValueGetsADraftThatSendsIt(t *testing.T) {
-	clause := strings.Repeat("阀门关闭", 6)
 	for _, tt := range []struct{ kind, value, draft, arrives string }{
 		{kind: "decimal", value: "-12.50", draft: "${text}"},
 		{kind: "alnum", value: "A-17", draft: "${text}"},
@@ -45,12 +44,11 @@ func TestOneRefusedValueGetsADraftThatSendsIt(t *testing.T) {
 		{kind: "pick_up_code", value: "123456789", draft: "${text}"},
 		{kind: "digits", value: "li@example.com", draft: "${text}"},
 		{kind: "any", value: "", draft: ""},
-		{kind: "any", value: clause + "；" + clause, draft: "${text}；${text2}"},
-		{kind: "any", value: "【紧急】漏气", draft: "（${text}）${text2}", arrives: "（紧急）漏气"},
+		{kind: "any", value: "【紧急】", draft: "（${text}）", arrives: "（紧急）"},
 		{kind: "any", value: "⚠️漏气", draft: "…${text}", arrives: "…漏气"},
 		{kind: "any", value: "欠费 pay.example.com", draft: "${text} pay.example.com"},
 		{kind: "any", value: "example.com 附件lisi.pdf", draft: "example.com ${text}"},
-		{kind: "any", value: "见https://example.com/b/x7Yz，已欠费", draft: "${text}https://example.com/b/${link}，${text2}"},
+		{kind: "any", value: "见https://example.com/b/x7Yz", draft: "${text}https://example.com/b/${link}"},
 	} {
 		s, texts := newSite(t, adopt("notice", meter, tt.kind)), fill(meterText(tt.value), 1)
 		r := s.find(t, texts)
@@ -73,7 +71,7 @@ func TestOneRefusedValueGetsADraftThatSendsIt(t *testing.T) {
 }
 
 func TestManyRefusedValuesGetOneDraft(t *testing.T) {
-	for _, value := range []string{"-{amount}", "【紧急】{name}漏气", "🔔{amount}", "{name}家🔔漏气", "见example.com/{place}", ""} {
+	for _, value := range []string{"-{amount}", "【{name}家漏气】", "🔔{amount}", "{name}家漏气🔔", "见example.com/{place}", ""} {
 		s, texts := newSite(t, adopt("notice", meter, "decimal")), fill(meterText(value), 12)
 		if r := s.find(t, texts); len(r.Groups) != 1 || r.Groups[0].Draft == nil || check.Draft(r.Groups[0].Draft).HasError() {
 			t.Errorf("%s: got %s, want one draft", value, describe(r))
@@ -89,6 +87,20 @@ func TestValuesThatNoVariantCarries(t *testing.T) {
 		if r := newSite(t, adopt("notice", meter, "digits")).find(t, fill(meterText(value), 1)); r.Groups[0].Draft != nil {
 			t.Errorf("%s: got %s, want no draft", value, describe(r))
 		}
+	}
+}
+
+func TestAVariantAddsNoAdjacentVariables(t *testing.T) {
+	clause := strings.Repeat("阀门关闭", 6)
+	for _, value := range []string{clause + "，" + clause, "【紧急】漏气", "张家🔔漏气", "见example.com/b/x7Yz，已欠费"} {
+		if r := newSite(t, adopt("notice", meter, "any")).find(t, fill(meterText(value), 1)); r.Groups[0].Draft != nil {
+			t.Errorf("%s: got %s, want no draft", value, describe(r))
+		}
+	}
+	// The provider has approved this pair.
+	s := newSite(t, adopt("notice", "您的燃气表当前状态为${id}：${n}，请及时到营业网点处理。", "digits"))
+	if r := s.find(t, []string{"您的燃气表当前状态为17：欠费，请及时到营业网点处理。"}); r.Groups[0].Draft == nil {
+		t.Errorf("got %s, want a draft", describe(r))
 	}
 }
 
