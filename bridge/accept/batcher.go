@@ -47,6 +47,7 @@ const storeFullTimeout = time.Second
 type batcher struct {
 	acceptor *Acceptor
 	queue    *queue
+	stall    stallCredit
 
 	mu   sync.Mutex
 	open []uint64 // sorted Token.Seq of the groups in flight (guarded by mu)
@@ -61,6 +62,7 @@ type batcher struct {
 	// Only the goroutine that executes batcher.run uses these fields.
 	seq      uint64        // the most recently assigned Token.Seq
 	previous chan struct{} // closed when the newest group has been answered
+	started  time.Time     // when the newest group was started
 }
 
 func newBatcher(a *Acceptor, memBytes int64, reg prometheus.Registerer) *batcher {
@@ -111,7 +113,7 @@ func (q *batcher) run(ctx context.Context) error {
 		case <-ctx.Done():
 			return ctx.Err()
 		}
-		if !q.awaitSlot(ctx) {
+		if !q.awaitSlot(ctx) || !q.awaitStalledGroup(ctx) {
 			return ctx.Err()
 		}
 		q.awaitMore(ctx)
@@ -177,6 +179,24 @@ func (q *batcher) awaitSlot(ctx context.Context) bool {
 	}
 }
 
+// awaitStalledGroup waits for the group in flight, if its commit has stalled. The next group could
+// not be answered any earlier, and its rates depend on the length of the stall (see stall.go).
+func (q *batcher) awaitStalledGroup(ctx context.Context) bool {
+	isStalled := q.hasGroupInFlight() && time.Since(q.started) > minStall
+	if !isStalled {
+		return true
+	}
+	if !q.awaitSlot(ctx) { // The caller holds the other slot.
+		return false
+	}
+	<-q.slots
+	return true
+}
+
+// hasGroupInFlight is for the goroutine that holds a slot for the next group. A second occupied slot
+// belongs to another group.
+func (q *batcher) hasGroupInFlight() bool { return len(q.slots) > 1 }
+
 // cutoff returns a time limit: submissions that arrived earlier have timed out.
 func (q *batcher) cutoff() time.Time { return q.acceptor.node.Now().Add(-state.AcceptTimeout) }
 
@@ -214,9 +234,10 @@ func (q *batcher) awaitMore(ctx context.Context) {
 }
 
 // shouldLinger reports whether the next group should wait for more submissions. A small group
-// waits while another group is in flight. Each group occupies one of q.slots, so a second
-// occupied slot belongs to another group.
-func (q *batcher) shouldLinger() bool { return len(q.slots) > 1 && q.queue.length.Load() < lingerBelow }
+// waits while another group is in flight.
+func (q *batcher) shouldLinger() bool {
+	return q.hasGroupInFlight() && q.queue.length.Load() < lingerBelow
+}
 
 // startGroup proposes a group and sends its responses in the background. Groups are
 // answered in the order in which they were started. This is needed because each session numbers
@@ -226,13 +247,16 @@ func (q *batcher) shouldLinger() bool { return len(q.slots) > 1 && q.queue.lengt
 // crashes after the commit, the SMS are still sent, but the ESMEs may get no responses.
 func (q *batcher) startGroup(ctx context.Context, group []*submission) {
 	cmd := q.command(group)
+	q.stall.apply(cmd)
 	q.acceptor.attachParents(group, cmd.Messages)
 	memBytes := memoryOf(group)
 	before, after := q.previous, make(chan struct{})
 	q.previous = after
 	began := time.Now()
+	q.started = began
 	q.groups <- func() {
 		res, err := q.propose(ctx, cmd)
+		q.stall.record(began)
 		<-before
 		if err == nil && time.Since(began) > state.AcceptTimeout+state.AnswerMargin/3 {
 			// The result is so late that this process must have been suspended. Meanwhile,

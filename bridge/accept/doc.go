@@ -17,6 +17,7 @@
 //	queue.go       limits the memory of all submissions by pausing reads from the sessions
 //	fair_queue.go  fills the next group from all sessions, round robin
 //	batcher.go     commits the group with one Accept command
+//	stall.go       keeps a stalled commit from throttling the submits that have waited for it
 //	answer.go      writes the responses
 //	refuse.go      writes an error response, and reports the refusal with its reason
 //	ack.go         delays the response until the API has answered, for accounts with "ack: submitted"
@@ -54,6 +55,6 @@
 //   - On a follower, the response to a duplicate waits until the node has applied the original
 //     message. This wait is limited to 2 s.
 //   - At most two groups are in flight. While one group is in flight, a small group waits up to
-//     5 ms for more submissions.
+//     5 ms for more submissions. No group starts behind one that has taken over 0.5 s.
 //   - Submissions are kept only in memory, up to 64 MiB by default.
 package accept
