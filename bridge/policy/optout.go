@@ -154,7 +154,7 @@ func ParseOptOutChoice(value []byte) (out bool, at time.Time, by string) {
 }
 
 // CommitOptOuts stores opt-outs and opt-ins. For each key, only the latest choice counts, and
-// it never replaces a newer record. The result is the number of changed records.
+// it never replaces a newer record. The result is the number of changes, without repeated choices.
 func (c *Current) CommitOptOuts(ctx context.Context, choices []OptOutChoice) (changed int, err error) {
 	if len(choices) == 0 {
 		return 0, nil
@@ -172,10 +172,12 @@ func (c *Current) CommitOptOuts(ctx context.Context, choices []OptOutChoice) (ch
 	cmd := &store.Put{}
 	for i := range choices {
 		x := &choices[i]
-		if last[x.Key] != i || !c.needsRecord(x) {
+		if last[x.Key] != i {
 			continue
 		}
-		cmd.Items = append(cmd.Items, store.PutItem{Space: SpaceOptOut, Key: x.Key, Value: x.value()})
+		if space := c.spaceFor(x); space != "" {
+			cmd.Items = append(cmd.Items, store.PutItem{Space: space, Key: x.Key, Value: x.value()})
+		}
 	}
 	if len(cmd.Items) == 0 {
 		return 0, nil
@@ -189,7 +191,7 @@ func (c *Current) CommitOptOuts(ctx context.Context, choices []OptOutChoice) (ch
 		return 0, fmt.Errorf("commit %d opt-outs: unexpected result type %T", len(cmd.Items), res)
 	}
 	for i, now := range r.Changed {
-		if now {
+		if now && cmd.Items[i].Space == SpaceOptOut {
 			changed++
 			out, _, by := ParseOptOutChoice(cmd.Items[i].Value)
 			c.metrics.countChoice(out, by)

@@ -36,8 +36,9 @@ func (c *Current) SharedOptOut(account, phone string) bool {
 	if !isOut(shared.Value) {
 		return false
 	}
-	own, ok := c.node.Store.Record(SpaceOptOut, OptOutKey(account, phone))
-	return !ok || chosenAt(own).Before(chosenAt(shared))
+	key := OptOutKey(account, phone)
+	own, ok := c.node.Store.Record(SpaceOptOut, key)
+	return !ok || c.lastChosenAt(key, own).Before(chosenAt(shared))
 }
 
 // chosenAt returns the time at which a recipient opted out or in. A record holds two times: the
@@ -52,18 +53,35 @@ func chosenAt(r store.Record) time.Time {
 	return at
 }
 
-// needsRecord reports whether storing an opt-out or opt-in would have an effect.
-func (c *Current) needsRecord(x *OptOutChoice) bool {
+// spaceRepeatedChoice holds the latest repetition of a choice in [SpaceOptOut], with the same key and
+// format. Without its time, an opposite choice that arrives late would win. It is a separate record,
+// so that the list of opt-outs keeps the time and origin of the first one.
+const spaceRepeatedChoice = "optout-repeats"
+
+// lastChosenAt returns when the choice in record r was last made or repeated.
+func (c *Current) lastChosenAt(key string, r store.Record) time.Time {
+	first := chosenAt(r)
+	repeat, ok := c.node.Store.Record(spaceRepeatedChoice, key)
+	if ok && chosenAt(repeat).After(first) {
+		return chosenAt(repeat)
+	}
+	return first
+}
+
+// spaceFor returns the space in which to store an opt-out or opt-in, or "" if it has no effect.
+func (c *Current) spaceFor(x *OptOutChoice) string {
 	account, phone, _ := strings.Cut(x.Key, "\x00")
 	r, ok := c.node.Store.Record(SpaceOptOut, x.Key)
 	switch {
-	case ok && chosenAt(r).After(x.At):
-		return false
+	case ok && c.lastChosenAt(x.Key, r).After(x.At):
+		return ""
 	case account == AllAccounts, !x.Out && c.SharedOptOut(account, phone):
-		// SharedOptOut compares the times of choices, so even a repeated choice must be stored.
-		return true
-	case ok:
-		return isOut(r.Value) != x.Out
+		// Even a repeated choice has an effect here, because SharedOptOut compares the times.
+		return SpaceOptOut
+	case ok && isOut(r.Value) == x.Out:
+		return spaceRepeatedChoice
+	case !ok && !x.Out && x.By == ChosenByOperator:
+		return ""
 	}
-	return x.Out || x.By != ChosenByOperator
+	return SpaceOptOut
 }
