@@ -1,5 +1,5 @@
 # The next step for each problem, by the name of its alert. {1} is the node, route, account or template.
-next.NodeDown: ["Start the service smppbridged on {1}; its log says why it stopped. No accepted message is lost.", "请在 {1} 上启动 smppbridged 服务，停止原因见其日志。已受理的短信不会丢失。"]
+next.NodeDown: ["Start the service smppbridged on {1}; its log says why it stopped. Waiting messages are safe. If it was the leader, one-time codes that it was sending can end as UNKNOWN.", "请在 {1} 上启动 smppbridged 服务，停止原因见其日志。等待发送的短信不受影响；如果它是主节点，当时正在发送的验证码可能以 UNKNOWN 结束。"]
 next.NoLeader: ["Start the nodes that are down. On a single node, the log names the cause, such as a full disk.", "请启动已停止的节点。单节点部署时，原因（如磁盘已满）见日志。"]
 next.LinkMissing: ["Allow the cluster port between all nodes, in both directions. The log of {1} has the cause.", "请在所有节点之间双向放行集群端口。原因见 {1} 的日志。"]
 next.NodeBehind: ["A node that was down catches up by itself. Otherwise check the speed of its disk.", "刚恢复的节点会自动同步数据。否则请检查其磁盘速度。"]
