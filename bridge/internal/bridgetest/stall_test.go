@@ -71,6 +71,7 @@ func TestStallThrottlesNoClientThatKeepsItsRate(t *testing.T) {
 		{"rate: 20, burst: 3", 66 * ms, 1},
 		{"rate: 1.5", 700 * ms, 1},
 		{"rate: 5", 1000 * ms, 5},
+		{"rate: 1", 1000 * ms, 1}, // The second message arrives behind the stalled one.
 	} {
 		t.Run(fmt.Sprint(tt), func(t *testing.T) {
 			inStallScene(t, tt.limits, func(t *testing.T, s *stallScene) {
