@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"smppbridge/bridge/counterpart"
-	"smppbridge/bridge/internal/sentparams"
 	"smppbridge/bridge/provider"
 	"smppbridge/configs"
 	"smppbridge/store"
@@ -19,8 +18,7 @@ func (c *call) request(outID string, before time.Time) provider.Call {
 		Recipients: make([]provider.Recipient, len(c.members))}
 	for i := range c.members {
 		p, to := &c.members[i], &req.Recipients[i]
-		params := sentparams.For(req.Kind, &t.Template, p.Message.Params)
-		*to = provider.Recipient{Phone: p.Message.Phone, SignName: p.Message.SignName, Params: params}
+		*to = provider.Recipient{Phone: p.Message.Phone, SignName: p.Message.SignName, Params: p.Message.Params}
 		if req.Kind != configs.KindDysmsapi {
 			to.International = p.routes.Account.InternationalNumber(&p.Message)
 		}

@@ -1,0 +1,28 @@
+package tencent
+
+import (
+	"testing"
+
+	"smppbridge/bridge/internal/fault"
+)
+
+// No other provider may bypass a block list, a content filter or a phone's limit.
+func TestProtectiveRefusalsAllowNoOtherRoute(t *testing.T) {
+	c := New(Config{})
+	for code, want := range map[string]bool{
+		"FailedOperation.SignatureIncorrectOrUnapproved": true,
+		"InvalidParameter": true,
+		"UnsupportedOperation.GlobalTemplateToChineseMainlandPhone": true, // It has the err of a blocked country.
+		"LimitExceeded.AppCountryOrRegionInBlacklist":               false,
+		"FailedOperation.PhoneNumberInBlacklist":                    false,
+		"FailedOperation.ContainSensitiveWord":                      false,
+		"LimitExceeded.PhoneNumberDailyLimit":                       false,
+		"LimitExceeded.PhoneNumberSameContentDailyLimit":            false,
+		"LimitExceeded.DeliveryFrequencyLimit":                      false,
+	} {
+		a := c.failedAnswer(apiError(code))
+		if mayMove := a.ProviderOnly || fault.MayConcernRoute(a.Err); a.Code != code || mayMove != want {
+			t.Errorf("%s: code = %s, the message may move = %t; want %t", code, a.Code, mayMove, want)
+		}
+	}
+}
