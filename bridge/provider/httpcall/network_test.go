@@ -157,11 +157,9 @@ func TestFailureDiscardsIdleConnections(t *testing.T) {
 	}
 }
 
-// After a reset, the kernel holds no data that it could retransmit.
+// After a reset, the kernel holds no data that it could retransmit. The server never responds, so
+// the result does not depend on the machine's speed.
 func TestTimedOutConnectionIsReset(t *testing.T) {
-	if testing.Short() {
-		t.Skip("depends on real time; runs with LONG=1")
-	}
 	t.Parallel()
 	ended := make(chan error)
 	address := listen(t, func(conn net.Conn) {

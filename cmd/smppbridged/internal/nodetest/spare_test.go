@@ -155,9 +155,10 @@ func (s *spareSite) wantNoCallAfterALostOne() {
 
 func TestEveryAnswerWithAndWithoutASpare(t *testing.T) {
 	for kind, answers := range classesOfAnswers {
+		inQuickRun := kind == configs.KindDysmsapi || kind == configs.KindSMPP
 		for answer, want := range answers {
 			for gap, codes := range map[time.Duration]int{80 * time.Second: 8, time.Second: 20, 0: 20} {
-				if testing.Short() && (gap != 0 || kind != configs.KindSMPP) {
+				if testing.Short() && (gap != 0 || !inQuickRun) {
 					continue
 				}
 				name := fmt.Sprintf("%s/%v/every %v/", kind, answer, gap)
