@@ -206,10 +206,10 @@ func (j *judge) checkSecondSMS(m *message) {
 func (j *judge) secondSMSDeadline(m *message, first *call) moment {
 	ready := max(first.at+j.accountOf(m).secondWay, first.ended) + 2*sec
 	routes := filter(j.routesFor(m), func(route string) bool { return (route == tencentRoute) != first.atTencent() })
-	by := j.turnDeadline(m, ready, j.obstacles(m, routes))
+	by := j.turnDeadline(m, ready, patience, j.obstacles(m, routes))
 	for _, t := range j.terms {
 		if first.at < t.from && t.from < by { // A new leader asks again.
-			by = j.turnDeadline(m, max(ready, t.from+2*sec), j.obstacles(m, routes))
+			by = j.turnDeadline(m, max(ready, t.from+2*sec), patience, j.obstacles(m, routes))
 		}
 	}
 	if len(j.fallsIn(span{first.at, by})) > 0 {

@@ -12,7 +12,7 @@ func (j *judge) callsIn(t *term, route string) []*call {
 }
 
 // findCautions returns the periods in which a leader's calls on the route can have held others back:
-// its failures and calls in flight can have been five, and it need not have had a recent answer.
+// its failures in a row and its calls in flight can have been five, and it need not have had a recent answer.
 func (j *judge) findCautions(route string) (list spans) {
 	for _, t := range j.terms {
 		calls := j.callsIn(t, route)
@@ -22,8 +22,10 @@ func (j *judge) findCautions(route string) (list spans) {
 				trusted = append(trusted, span{c.ended, c.ended + trustFor})
 			}
 			inFlight := span{c.at - commitWithin, c.ended}
+			reset := j.lastSuccess(calls, inFlight.from)
 			counts := func(o *call) bool {
-				return o.at-commitWithin <= c.ended && (o.ended >= inFlight.from || o.fails() || j.mayLoseAnswer(o))
+				hasFailed := o.ended >= reset && (o.fails() || j.mayLoseAnswer(o))
+				return o.at-commitWithin <= c.ended && (o.ended >= inFlight.from || hasFailed)
 			}
 			if count(calls, counts) >= circuitFailures {
 				full = append(full, inFlight)
@@ -32,6 +34,17 @@ func (j *judge) findCautions(route string) (list spans) {
 		list = append(list, full.intersect(trusted.gaps(span{0, t.to}))...)
 	}
 	return list
+}
+
+// lastSuccess returns when the latest call began that was accepted by the given moment. The circuit has
+// forgotten all earlier failures.
+func (j *judge) lastSuccess(calls []*call, by moment) (began moment) {
+	for _, c := range calls {
+		if c.answer == answerOK && c.ended < by && !j.mayLoseAnswer(c) {
+			began = max(began, c.at-j.callLag(c))
+		}
+	}
+	return began
 }
 
 // mayAwaitCaution returns the periods in which the route's caution can have held the message.

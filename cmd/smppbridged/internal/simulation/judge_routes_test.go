@@ -148,12 +148,29 @@ func (j *judge) queryObstacles(m *message, retryAfter time.Duration) spans {
 	return list
 }
 
-// callTime returns how long the call can keep a slow route from the next one. Throttling halves
-// the rate, which recovers within 10 s.
-func (j *judge) callTime(c *call) time.Duration {
-	throttled := count(j.calls, func(o *call) bool {
+// findCallTimes returns how long each call can keep a slow route from the next one.
+func (j *judge) findCallTimes() map[*call]time.Duration {
+	times := map[*call]time.Duration{}
+	for _, c := range j.calls {
+		times[c] = time.Duration(float64(sec)/j.lowestRate(c)) + 2*j.latency
+	}
+	return times
+}
+
+// lowestRate returns the fewest calls per second that a route can have allowed around a call.
+// Throttling halves the rate, which recovers by a tenth of qps per second.
+func (j *judge) lowestRate(c *call) float64 {
+	qps, decided := float64(j.first.qps), c.at-commitWithin
+	floor := qps / 20 // The rate recovers by so much between two halvings.
+	rate, halved := qps, moment(0)
+	rateAt := func(t moment) float64 { return min(qps, rate+qps/10*(t-halved).Seconds()) }
+	for _, o := range j.calls {
 		isThrottled := o.answer == answerThrottled || o.answer == answerTooFast
-		return isThrottled && o.route == c.route && span{c.at - 10*sec, c.at + sec}.contains(at(o.ended))
-	})
-	return sec/time.Duration(j.first.qps)<<min(throttled, 4) + 2*j.latency
+		if isThrottled && o.route == c.route && o.ended <= c.at+sec {
+			when := max(halved, min(o.ended, decided))
+			rate = max(rateAt(when)/2, floor)
+			halved = when
+		}
+	}
+	return rateAt(max(halved, decided))
 }

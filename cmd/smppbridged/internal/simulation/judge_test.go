@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"time"
 
 	"smppbridge/smpp"
 )
@@ -28,6 +29,7 @@ type judge struct {
 	pingWaits       map[string]spans // by route
 	cautions        map[string]spans // by route
 	outboxObstacles []spans          // by account
+	callTimes       map[*call]time.Duration
 	waits           map[*message][]wait
 }
 
@@ -48,6 +50,7 @@ func newJudge(s *simulation) *judge {
 		j.closures[route], j.pingWaits[route] = j.findClosures(route), j.findPingWaits(route)
 		j.cautions[route] = j.findCautions(route)
 	}
+	j.callTimes = j.findCallTimes()
 	for account := range j.first.accounts {
 		j.outboxObstacles = append(j.outboxObstacles, j.findOutboxObstacles(account))
 	}

@@ -12,6 +12,10 @@ import (
 // patience is the length of a chance. The nodes look for forgotten work every second.
 const patience = 2 * sec
 
+// firstCallWithin is how soon an undisturbed leader makes a message's first call. The acceptance or the
+// schedule wakes it, so it needs only the commit of the current round, and that of the next.
+const firstCallWithin = 2 * commitWithin
+
 // These times are those of bridge/dispatch/README.md and of package outcome.
 const (
 	firstRetry           = sec // it doubles with each call
@@ -75,8 +79,10 @@ func (j *judge) heldBy(m *message) (falls []fall) {
 func (j *judge) newWait(m *message, after, next *call, tries int) wait {
 	w := wait{after: after, next: next, ready: max(j.acceptedAt(m), m.sendAt)}
 	possible := span{m.due(), never} // when a leader can have held the message
+	within := firstCallWithin
 	if after != nil {
 		w.ready, possible.from = j.retryAt(m, after, tries), after.at
+		within = patience
 	}
 	if next != nil {
 		possible.to = next.at
@@ -89,7 +95,7 @@ func (j *judge) newWait(m *message, after, next *call, tries int) wait {
 	if after != nil {
 		obstacles = append(obstacles, j.phoneMayBeFull(m, j.fallsIn(span{m.due(), after.at}))...)
 	}
-	w.deadline = j.turnDeadline(m, w.ready, obstacles)
+	w.deadline = j.turnDeadline(m, w.ready, within, obstacles)
 	for _, f := range j.fallsIn(possible) {
 		if f.from > w.deadline {
 			break // The message had its chance before.
@@ -97,7 +103,7 @@ func (j *judge) newWait(m *message, after, next *call, tries int) wait {
 		w.falls = append(w.falls, f)
 		obstacles = append(obstacles, span{min(f.from, w.ready), j.resolvedAt(m, f.to)})
 		obstacles = append(obstacles, j.phoneMayBeFull(m, j.fallsIn(span{m.due(), f.to}))...)
-		w.deadline = j.turnDeadline(m, w.ready, obstacles)
+		w.deadline = j.turnDeadline(m, w.ready, within, obstacles)
 	}
 	if j.hasSecondWay(m) && after != nil && j.mayBeRepetition(m, after) {
 		w.deadline = never // One of the two calls may be the second SMS.
@@ -185,29 +191,33 @@ func (j *judge) obstacles(m *message, routes []string) spans {
 }
 
 // turnDeadline is like deadline, but a chance must also be long enough for the calls that go first.
-func (j *judge) turnDeadline(m *message, ready moment, obstacles spans) moment {
-	for _, free := range obstacles.gaps(span{ready, never}) {
-		if end := j.turnIn(m, free); end <= free.to {
+// It may begin before the message is ready, but ends no sooner than the given time afterwards.
+func (j *judge) turnDeadline(m *message, ready moment, within time.Duration, obstacles spans) moment {
+	for _, free := range obstacles.gaps(span{ready + within - patience, never}) {
+		if end := j.turnIn(m, free.from, max(free.from, ready)); end <= free.to {
 			return end
 		}
 	}
 	return never
 }
 
-// turnIn returns the end of a chance that begins with the period. Each call that may go before the
-// message prolongs the chance.
-func (j *judge) turnIn(m *message, free span) moment {
-	end := free.from + patience
+// turnIn returns the end of a chance that begins at "from". Once the message is ready, the time of each
+// call that may go before it prolongs the chance. Times that overlap count once.
+func (j *judge) turnIn(m *message, from, ready moment) moment {
+	end := from + patience
 	if !j.has(slowRoutes) {
 		return end
 	}
 	var ahead queue
+	busyUntil := ready
 	for _, c := range j.calls {
 		if c.at > end {
 			break
 		}
-		if c.at >= free.from && !slices.Contains(c.members, m) && ahead.admits(m, free.from, c) {
-			end += j.callTime(c)
+		goesFirst := c.at < ready || !slices.Contains(c.members, m) && ahead.admits(m, ready, c)
+		if done := c.at + j.callTimes[c]; goesFirst && done > busyUntil {
+			end += done - max(c.at, busyUntil)
+			busyUntil = done
 		}
 	}
 	return end
@@ -242,7 +252,7 @@ func (q *queue) admits(m *message, ready moment, c *call) bool {
 	}
 	hasTurn := q.turns[other.account] < q.turns[m.account]+margin
 	if other.account == m.account {
-		hasTurn = other.due() < ready+sec
+		hasTurn = other.due() < ready+sec || other.class != m.class // Only the messages of one template keep their order.
 	}
 	if hasTurn {
 		q.turns[other.account]++

@@ -3,6 +3,7 @@ package simulation
 import (
 	"slices"
 	"testing"
+	"time"
 )
 
 func TestDeadlineEndsTheFirstChance(t *testing.T) {
@@ -36,5 +37,50 @@ func TestReachNeedsHalfOfTheMessages(t *testing.T) {
 	r[1].Checked, r[1].Excused = 0, 0
 	if got, want := r.weak(), []string{promises[0].name, promises[1].name}; !slices.Equal(got, want) {
 		t.Errorf("weak promises = %q, want %q", got, want)
+	}
+}
+
+func TestChanceOfAFirstCall(t *testing.T) {
+	const ready = 10 * sec
+	j := &judge{world: &world{}}
+	for _, tt := range []struct {
+		name      string
+		obstacles spans
+		want      moment
+	}{
+		{"no obstacle", nil, ready + firstCallWithin},
+		{"an old obstacle", spans{{sec, 8 * sec}}, ready + firstCallWithin},
+		{"a recent obstacle", spans{{sec, 9 * sec}}, 9*sec + patience},
+		{"an obstacle within the chance", spans{{ready + commitWithin, 20 * sec}}, 20*sec + patience},
+		{"an obstacle after the chance", spans{{ready + sec, never}}, ready + firstCallWithin},
+	} {
+		if got := j.turnDeadline(&message{}, ready, firstCallWithin, tt.obstacles); got != tt.want {
+			t.Errorf("%s: deadline = %v, want %v", tt.name, got, tt.want)
+		}
+	}
+}
+
+func TestCallsOnASlowRouteProlongAChance(t *testing.T) {
+	const ready, callTime = 10 * sec, 125 * ms
+	other := &message{account: 1, parts: 1}
+	callAt := func(t moment, answer string) *call {
+		return &call{at: t, ended: t, route: mainRoute, answer: answer, members: []*message{other}}
+	}
+	for _, tt := range []struct {
+		name  string
+		calls []*call
+		want  time.Duration
+	}{
+		{"one call", []*call{callAt(ready, answerOK)}, callTime},
+		{"a call just before", []*call{callAt(ready-25*ms, answerOK)}, callTime - 25*ms},
+		{"calls that overlap", []*call{callAt(ready, answerOK), callAt(ready+25*ms, answerOK)}, callTime + 25*ms},
+		{"throttling", []*call{callAt(ready, answerThrottled)}, 2 * callTime},
+		{"the rate has recovered", []*call{callAt(4*sec, answerThrottled), callAt(ready, answerOK)}, callTime},
+	} {
+		j := &judge{world: &world{features: []feature{slowRoutes}, first: settings{qps: 8}}, history: &history{calls: tt.calls}}
+		j.callTimes = j.findCallTimes()
+		if got := j.turnDeadline(&message{parts: 1}, ready, patience, nil) - ready - patience; got != tt.want {
+			t.Errorf("%s: the chance is longer by %v, want %v", tt.name, got, tt.want)
+		}
 	}
 }
