@@ -35,6 +35,7 @@ import (
 	"smppbridge/cluster"
 	"smppbridge/cmd/internal/buildinfo"
 	"smppbridge/cmd/internal/terminal"
+	"smppbridge/cmd/internal/unit"
 	"smppbridge/cmd/manual"
 	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/cmd/smppbridged/internal/service"
@@ -69,9 +70,9 @@ func main() {
 	root.SetErr(stderr)
 	if err := root.ExecuteContext(ctx); err != nil {
 		if exitCode(err) == exitUsage && os.Getenv("NOTIFY_SOCKET") != "" {
-			err = fmt.Errorf("%w\nFor the cure, run: sudo smppctl doctor", err)
+			err = fmt.Errorf("%w\n%s", err, unit.DoctorHint)
 		}
-		stderr.close(fmt.Sprintln("smppbridged:", err))
+		stderr.close(fmt.Sprintln(unit.ErrorPrefix, err))
 		os.Exit(exitCode(err))
 	}
 	stderr.close("")

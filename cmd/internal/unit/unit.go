@@ -27,11 +27,14 @@ const (
 	LogsDir = "/var/log/smppbridge"
 )
 
+// DropInDir holds the local changes to the unit.
+const DropInDir = "/etc/systemd/system/smppbridged.service.d"
+
 // A Unit holds the settings of the service's unit and drop-ins.
 type Unit struct {
 	Program  string              // the path in ExecStart
 	Systemd  int                 // its version; 0 without systemd
-	settings map[string][]string // the words of each directive; empty if systemd does not show the unit
+	settings map[string][]string // the words of each directive; nil after a reset
 }
 
 // HasSystemd reports whether systemd manages this machine.
@@ -51,7 +54,20 @@ func Installed() Unit {
 func askSystemctl() Unit {
 	version, _ := exec.Command("systemctl", "--version").Output()
 	text, _ := exec.Command("systemctl", "cat", "smppbridged.service").Output()
+	if len(text) == 0 {
+		text = readDropIns()
+	}
 	return Parse(string(version), string(text))
+}
+
+// readDropIns returns the local changes to a unit that systemctl does not show.
+func readDropIns() (text []byte) {
+	files, _ := filepath.Glob(filepath.Join(DropInDir, "*.conf")) // The pattern is valid.
+	for _, file := range files {
+		content, _ := os.ReadFile(file) // An unreadable file stays unknown.
+		text = fmt.Appendln(text, string(content))
+	}
+	return text
 }
 
 // Is reports whether the service is "active" or "enabled".
@@ -74,7 +90,7 @@ func Parse(version, text string) Unit {
 		if words := strings.Fields(value); len(words) > 0 {
 			u.settings[key] = append(u.settings[key], words...)
 		} else {
-			delete(u.settings, key)
+			u.settings[key] = nil
 		}
 	}
 	return u
@@ -123,23 +139,8 @@ func (u Unit) Omits(credential string) bool {
 	})
 }
 
-// Managed returns the folder around path that systemd creates for the service, or "". If such a
-// folder has another owner, systemd gives it to the service with all its content.
-func (u Unit) Managed(path string) string {
-	if u.Systemd < directoriesSince {
-		return ""
-	}
-	dirs := []string{DataDir, LogsDir}
-	for key, parent := range map[string]string{"StateDirectory": "/var/lib", "LogsDirectory": "/var/log"} {
-		for _, name := range u.Words(key) {
-			dirs = append(dirs, filepath.Join(parent, name), filepath.Join(parent, "private", name))
-		}
-	}
-	return around(path, dirs...)
-}
-
 // Hides reports whether the sandbox hides path from the service, or the place that it leads to.
-func (u Unit) Hides(path string) bool { return u.hides(path) || u.hides(resolved(path)) }
+func (u Unit) Hides(path string) bool { return u.hides(path) || u.hides(Resolve(path)) }
 
 func (u Unit) hides(path string) bool {
 	inHome := u.Value("ProtectHome") == "yes" && around(path, "/home", "/root") != ""
@@ -149,7 +150,7 @@ func (u Unit) hides(path string) bool {
 
 // Protects reports whether the sandbox makes path read-only for the service.
 func (u Unit) Protects(path string) bool {
-	path = resolved(path)
+	path = Resolve(path)
 	level := u.Value("ProtectSystem")
 	everything := level == "strict" && u.Systemd >= strictSince
 	system := (level == "strict" || level == "full") && around(path, "/usr", "/etc") != ""
@@ -161,17 +162,8 @@ func (u Unit) Protects(path string) bool {
 func (u Unit) lists(path string, keys ...string) bool {
 	return slices.ContainsFunc(u.Words(keys...), func(word string) bool {
 		dirs := strings.Split(strings.TrimLeft(word, "-+"), ":")
-		return around(path, append(dirs, resolved(dirs[0]))...) != ""
+		return around(path, append(dirs, Resolve(dirs[0]))...) != ""
 	})
-}
-
-// resolved follows the links in the part of path that exists.
-func resolved(path string) string {
-	target, err := filepath.EvalSymlinks(path)
-	if parent := filepath.Dir(path); err != nil && parent != path {
-		return filepath.Join(resolved(parent), filepath.Base(path))
-	}
-	return target
 }
 
 // around returns the first of the folders that is or contains path, or "".

@@ -3,7 +3,7 @@
 //
 //	doctor.go     runs the checks and queries the running node
 //	files.go      configuration, policy, secrets and certificates
-//	service.go    the files and folders, as the service's user
+//	service.go    the service's state, and the files and folders as its user
 //	prices.go     the classes without a price
 //	policy.go     the policy in force, the approved templates, and how reports arrive
 //	machine.go    ports, disk and file limit
@@ -25,6 +25,7 @@ import (
 	"time"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/unit"
 	"smppbridge/cmd/internal/wording"
 	"smppbridge/configs"
 )
@@ -50,6 +51,7 @@ type Options struct {
 	Offline bool              // skips the checks of DNS and endpoints
 	Timeout time.Duration     // time limit of each network request
 	Service *Service          // nil if the packaged service does not run this node
+	State   unit.State        // of the packaged service
 	Node    adminapi.Client   // access token and CA certificate for the admin API
 	Words   *wording.Language // of the texts and the advice; nil means English
 
@@ -111,6 +113,7 @@ func Run(ctx context.Context, o Options) []Finding {
 		return d.findings
 	}
 	endpoints := append(d.checkPolicy(), o.Endpoints...)
+	d.checkServiceState()
 	d.checkNode(ctx)
 	if len(d.running.Endpoints) > 0 {
 		endpoints = d.running.Endpoints

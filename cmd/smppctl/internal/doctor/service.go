@@ -46,7 +46,27 @@ func serviceOf(u unit.Unit) *Service {
 
 // shareCommand returns the command that lets the service read a file, even a secret one.
 func (s *Service) shareCommand(file string) string {
-	return fmt.Sprintf("chown root:%s %s && chmod 0640 %[2]s", s.User.GroupName(), wording.ShellWord(file))
+	return fmt.Sprintf("chown root:%s %s && chmod 0640 %[2]s", s.User.GroupName(), targetWord(file))
+}
+
+// targetWord returns the shell word for the place that path leads to. A command that changes an owner
+// must show what it changes.
+func targetWord(path string) string { return wording.ShellWord(unit.Resolve(path)) }
+
+// checkServiceState reports a service that does not stay up, whatever the cause.
+func (d *doctor) checkServiceState() {
+	var lastError string
+	if d.State.LastError != "" {
+		lastError = "\n" + d.sprintf("last error: %s", d.State.LastError)
+	}
+	switch {
+	case d.State.Restarting:
+		d.add(Fail, "node", d.sprintf("the service keeps restarting")+lastError,
+			d.sprintf("Correct the cause; systemd then starts the node by itself. For the whole log, run: journalctl -u smppbridged"))
+	case d.State.Failed: // This state outlasts a repair.
+		d.add(Warn, "node", d.sprintf("the service has failed")+lastError,
+			d.sprintf("When the cause is corrected, start it again: systemctl start smppbridged"))
+	}
 }
 
 // checkService tries the node's files and folders as the service's user. Root, who runs the other
@@ -58,6 +78,11 @@ func (d *doctor) checkService() {
 	if d.runsWithoutService() { // The cures could take its files away.
 		d.add(Warn, "configuration", d.sprintf("the files were not tried as the service's user"), d.sprintf(otherRunnerAdvice))
 		return
+	}
+	unprepared := d.Service.Unit.Unprepared()
+	for _, dir := range unprepared {
+		d.add(Fail, "disk", d.sprintf("%s is a mount point or a link, and the service is not set up for it", dir),
+			d.sprintf("Run: %s", wording.ShellWord(d.Service.Unit.SetupScript())))
 	}
 	if d.Service.User.Try(func() {}) != nil {
 		d.add(Warn, "configuration", d.sprintf("the files were not tried as the service's user"), d.sprintf("Run this command with sudo."))
@@ -73,10 +98,13 @@ func (d *doctor) checkService() {
 	if program := d.Service.Unit.Program; filepath.IsAbs(program) {
 		d.tryFile(result, program, unix.X_OK)
 	}
+	if len(unprepared) > 0 {
+		return // The script changes which folders the service can use.
+	}
 	if d.running.DataDir != "" {
 		result = Warn // The node runs without the file.
 	}
-	if d.tryFolder(result, d.cfg.DataDir) && d.isOwnFolder(d.cfg.DataDir) {
+	if d.tryFolder(result, d.cfg.DataDir) && d.isOwn(d.cfg.DataDir) {
 		d.tryContent(result, d.cfg.DataDir)
 	}
 	// A node sends also without its message log.
@@ -136,6 +164,9 @@ const (
 	editAdvice   = "Run `systemctl edit smppbridged`, and add this line below [Service]: %s"
 	hiddenAdvice = "Move it. The service sees nothing in /home, /root, /tmp and /var/tmp."
 	parentAdvice = "Move it, or open the way to it: chmod a+x %s"
+	sharedAdvice = "Other programs may use this folder. In %s, put %s in its place, and run this command again."
+	linkAdvice   = "Other programs may use %s. Let the link %s lead to a place that only the node uses."
+	createAdvice = "If its disk is mounted, run: %s"
 
 	otherRunnerAdvice = "The service does not seem to run this node. If it should, stop the node, run `systemctl enable smppbridged`, and run this command again."
 )
@@ -154,7 +185,7 @@ func (d *doctor) tryFile(result, file string, access uint32) {
 	case !d.denied(file, access):
 		return
 	case info.IsDir(), access == unix.X_OK:
-		advice = d.sprintf("Run: %s", fmt.Sprintf("chgrp %s %s && chmod g+rx %[2]s", d.Service.User.GroupName(), wording.ShellWord(file)))
+		advice = d.sprintf("Run: %s", fmt.Sprintf("chgrp %s %s && chmod g+rx %[2]s", d.Service.User.GroupName(), targetWord(file)))
 	default:
 		advice = d.sprintf("Run: %s", d.Service.shareCommand(file))
 	}
@@ -163,27 +194,29 @@ func (d *doctor) tryFile(result, file string, access uint32) {
 
 // tryFolder reports whether the service can create files in dir.
 func (d *doctor) tryFolder(result, dir string) bool {
+	u := d.Service.Unit
 	existing := dir
-	for errors.Is(unix.Access(existing, unix.F_OK), fs.ErrNotExist) && existing != filepath.Dir(existing) {
+	if u.Managed(dir) == "" && isMissing(dir) {
+		existing = unit.Resolve(dir)
+	}
+	for isMissing(existing) && existing != filepath.Dir(existing) {
 		existing = filepath.Dir(existing)
 	}
-	systemdMakesIt := d.Service.Unit.Managed(dir) != d.Service.Unit.Managed(existing)
+	systemdMakesIt := u.Managed(dir) != u.Managed(existing)
+	leadsNowhere := isLink(dir) && isMissing(dir) // The node creates no folder through a link.
+	closed := leadsNowhere || d.denied(existing, unix.W_OK|unix.X_OK)
 	var advice string
-	closed := d.denied(existing, unix.W_OK|unix.X_OK)
 	switch parent := d.closedParent(existing); {
 	case systemdMakesIt:
 		return true
-	case d.Service.Unit.Hides(dir):
+	case u.Hides(dir):
 		advice = d.sprintf(hiddenAdvice)
 	case parent != "":
 		advice = d.sprintf(parentAdvice, wording.ShellWord(parent))
-	case closed && !d.isOwnFolder(dir):
-		advice = d.sprintf("Other programs may use this folder. In %s, put %s in its place, and run this command again.", d.File, filepath.Join(dir, "smppbridge"))
 	case closed:
-		advice = d.sprintf("Run: %s", "install -d -m 0700 "+wording.ShellWord(dir)+" && "+d.Service.giveCommand(dir+"/"))
-	case d.Service.Unit.Protects(dir):
-		target, _ := filepath.EvalSymlinks(existing)                   // It exists.
-		advice = d.sprintf(editAdvice, "ReadWriteDirectories="+target) // Every systemd knows this name.
+		advice = d.folderAdvice(dir)
+	case u.Protects(dir):
+		advice = d.sprintf(editAdvice, "ReadWriteDirectories="+unit.Resolve(existing)) // Every systemd knows this name.
 	default:
 		return true
 	}
@@ -191,12 +224,41 @@ func (d *doctor) tryFolder(result, dir string) bool {
 	return false
 }
 
-// isOwnFolder reports whether dir can be given to the service with all its content.
-func (d *doctor) isOwnFolder(dir string) bool {
+// folderAdvice says how the service gets a folder that is missing or closed to it.
+func (d *doctor) folderAdvice(dir string) string {
+	create := "install -d -m 0700 " + targetWord(dir) + " && " + d.Service.giveCommand(dir)
+	holdsData := dir == d.cfg.DataDir || d.isCore(dir)
+	switch {
+	case !d.isOwn(dir) && isLink(dir):
+		return d.sprintf(linkAdvice, unit.Resolve(dir), dir)
+	case !d.isOwn(dir):
+		return d.sprintf(sharedAdvice, d.File, filepath.Join(dir, "smppbridge"))
+	case holdsData && !hasState(dir): // In the place of a missing disk, the node would begin with empty data.
+		return d.sprintf(createAdvice, create)
+	}
+	return d.sprintf("Run: %s", create)
+}
+
+// isOwn reports whether the place that path leads to can be given to the service with all its content.
+// The name of a link says nothing about that place.
+func (d *doctor) isOwn(path string) bool {
+	target := unit.Resolve(path)
+	name := filepath.Base(target)
+	holdsData := path == d.cfg.DataDir || d.isCore(path)
+	isNew := isMissing(target) || holdsData && isEmpty(target)
+	owner, err := runas.Owner(target)
+	isServices := err == nil && owner.ID == d.Service.User.ID
+	isCoreEntry := d.isCore(path) && (name == filepath.Base(path) || isServices)
+	return isNew || hasState(target) || isCoreEntry || name == "smppbridge"
+}
+
+func hasState(dir string) bool { return unix.Access(filepath.Join(dir, "state.db"), unix.F_OK) == nil }
+
+// isEmpty reports whether dir holds no more than a new file system.
+func isEmpty(dir string) bool {
 	entries, err := os.ReadDir(dir)
-	isNew := errors.Is(err, fs.ErrNotExist) || len(entries) == 0 && dir == d.cfg.DataDir
-	hasState := unix.Access(filepath.Join(dir, "state.db"), unix.F_OK) == nil
-	return isNew || hasState || d.isCore(dir) || filepath.Base(dir) == "smppbridge"
+	isContent := func(entry fs.DirEntry) bool { return entry.Name() != "lost+found" }
+	return err == nil && !slices.ContainsFunc(entries, isContent)
 }
 
 // isCore reports whether path is, or lies in, one of the entries of the data directory that hold the
@@ -209,23 +271,24 @@ func (d *doctor) isCore(path string) bool {
 
 // giveCommand returns the command that makes a file, or a folder with its content, the service's own.
 func (s *Service) giveCommand(path string) string {
-	return fmt.Sprintf("chown -R %s: %s && chmod -R u+rwX %[2]s", s.UserName, wording.ShellWord(path))
+	return fmt.Sprintf("chown -R %s: %s && chmod -R u+rwX %[2]s", s.UserName, targetWord(path))
 }
 
 // tryContent reports the first file at or below root that the service cannot change. It prefers
 // a core file, and only warns of another.
 func (d *doctor) tryContent(result, root string) {
+	start := root
 	if isDir(root) {
-		root = filepath.Clean(root) + "/" // The walk and chown then follow a link.
+		start = filepath.Clean(root) + "/" // The walk then follows a link.
 	}
 	var found string
-	_ = filepath.WalkDir(root, func(path string, entry fs.DirEntry, err error) error {
+	_ = filepath.WalkDir(start, func(path string, entry fs.DirEntry, err error) error {
 		switch {
 		case err != nil: // A running node deletes files.
 		case entry.Name() == "lost+found":
 			return fs.SkipDir
 		case entry.Type() == fs.ModeSocket: // A starting node replaces it.
-		case entry.Type() == fs.ModeSymlink && filepath.Dir(path) == filepath.Clean(d.cfg.DataDir) && path != root:
+		case entry.Type() == fs.ModeSymlink && filepath.Dir(path) == filepath.Clean(d.cfg.DataDir) && path != start:
 			// The journal or Raft's log can have a disk of its own.
 			if d.isCore(path) && (!isDir(path) || d.tryFolder(result, path)) {
 				d.tryContent(result, path)
@@ -242,9 +305,21 @@ func (d *doctor) tryContent(result, root string) {
 	if !d.isCore(found) {
 		result = Warn
 	}
-	if found != "" {
-		d.add(result, "disk", d.sprintf("the service's user cannot write %s", found), d.sprintf("Run: %s", d.Service.giveCommand(root)))
+	if found == "" {
+		return
 	}
+	advice := d.sprintf("Run: %s", d.Service.giveCommand(root))
+	if isLink(root) && !d.isOwn(root) {
+		advice = d.sprintf(linkAdvice, unit.Resolve(root), root)
+	}
+	d.add(result, "disk", d.sprintf("the service's user cannot write %s", found), advice)
+}
+
+func isMissing(path string) bool { return errors.Is(unix.Access(path, unix.F_OK), fs.ErrNotExist) }
+
+func isLink(path string) bool {
+	_, err := os.Readlink(path)
+	return err == nil
 }
 
 func isDir(path string) bool {

@@ -37,6 +37,13 @@ func TestFilesAreTriedAsTheService(t *testing.T) {
 		t.Skip("root cannot become another user here")
 	}
 	ownsData := fmt.Sprintf("chown %d data", user.ID)
+	// Only under root can a link lead to a file that is not the service's own.
+	foreignJournal := "fail cannot write ./data/journal If its disk is mounted, run: install -d -m 0700 ./policy "
+	foreignState := "fail cannot write ./data/state.db Run: chown -R sms: ./program "
+	if os.Geteuid() == 0 {
+		foreignJournal = "fail cannot write ./data/journal Other programs may use ./policy."
+		foreignState = "fail cannot write ./data/state.db Other programs may use ./program."
+	}
 	for _, tt := range []struct {
 		systemd      int
 		unit, damage string
@@ -53,21 +60,29 @@ func TestFilesAreTriedAsTheService(t *testing.T) {
 		{systemd: 219, damage: "chmod 111 policy", want: "fail cannot read ./policy Run: chgrp"},
 		{systemd: 219, damage: "chmod 555 data", want: "fail cannot write ./data Run: install -d"},
 		{systemd: 219, damage: "rm -r data"},
-		{systemd: 219, damage: "rm -r data; chmod 555 .", want: "fail cannot write ./data Run: install -d"},
-		{systemd: 219, damage: "chmod 444 data/raft/lock", want: "fail cannot write ./data/raft/lock Run: chown -R sms: ./data/ "},
+		{systemd: 219, damage: "rm -r data; chmod 555 .", want: "fail cannot write ./data If its disk is mounted, run: install -d"},
+		{systemd: 219, damage: "chmod 444 data/raft/lock", want: "fail cannot write ./data/raft/lock Run: chown -R sms: ./data "},
 		{systemd: 219, damage: "chmod 444 data/raft/lock", running: true, want: "warn cannot write ./data/raft/lock"},
-		{systemd: 219, damage: "mv data/raft .; ln -s ../raft data; chmod 444 raft/lock", want: "fail cannot write ./data/raft/lock Run: chown -R sms: ./data/raft/ "},
-		{systemd: 219, damage: "mv data/raft .; ln -s ../raft data; chmod 555 raft", want: "fail cannot write ./data/raft Run: install -d"},
+		{systemd: 219, damage: "mv data/raft .; ln -s ../raft data; chmod 444 raft/lock", want: "fail cannot write ./data/raft/lock Run: chown -R sms: ./raft "},
+		{systemd: 219, damage: "mv data/raft .; ln -s ../raft data; chmod 555 raft", want: "fail cannot write ./data/raft If its disk is mounted, run: install -d -m 0700 ./raft "},
 		{systemd: 219, damage: "mv data/state.db .; ln -s ../state.db data"},
 		{systemd: 219, damage: "chmod 0 key", running: true, byHand: true, want: "warn the files were not tried"},
 		{systemd: 219, damage: "install -m 444 key data/copy", want: "warn cannot write ./data/copy"},
 		{systemd: 219, damage: "install -m 444 key data/copy; chmod 444 data/state.db", want: "fail cannot write ./data/state.db"},
 		{systemd: 219, damage: "install -m 444 key data/copy; rm data/state.db"},
 		{systemd: 219, damage: "mkdir -m 555 backup; ln -s ../backup data"},
-		{systemd: 219, damage: "rm -r data/*; chmod 555 data", want: "fail cannot write ./data Run: install -d"},
+		{systemd: 219, damage: "rm -r data/*; chmod 555 data", want: "fail cannot write ./data If its disk is mounted, run: install -d"},
 		{systemd: 219, damage: "rm log/*; chmod 555 log", want: "warn cannot write ./log Other programs"},
 		{systemd: 219, damage: "mv log smppbridge; sed -i s,/log/,/smppbridge/, node.yaml; chmod 555 smppbridge", want: "warn cannot write ./smppbridge Run: install -d"},
 		{systemd: 219, damage: "mkdir -m 0 data/lost+found"},
+		{systemd: 252, damage: "rm -r data; ln -s disk/sms data", want: "fail cannot write ./data If its disk is mounted, run: install -d -m 0700 ./disk/sms && chown -R sms: ./disk/sms "},
+		{systemd: 252, damage: "rm -r data; mkdir -p disk/lost+found; ln -s disk data; chmod 555 disk", want: "fail cannot write ./data If its disk is mounted"},
+		{systemd: 252, damage: "mv data disk; ln -s disk data; chmod 444 disk/state.db", want: "fail cannot write ./data/state.db Run: chown -R sms: ./disk "},
+		{systemd: 252, damage: "rm -r data; ln -s policy data; chmod 555 policy", want: "fail cannot write ./data Other programs may use ./policy."},
+		{systemd: 219, damage: "ln -s log smppbridge; sed -i s,/log/,/smppbridge/, node.yaml; chmod 555 log", want: "warn cannot write ./smppbridge Other programs may use ./log."},
+		{systemd: 219, damage: "ln -s ../policy data/journal; chmod 555 policy", want: foreignJournal},
+		{systemd: 219, damage: "ln -sf ../program data/state.db; chmod 444 program", want: foreignState},
+		{systemd: 219, damage: "ln -sf program key; chmod 0 program", want: "fail cannot read ./key Run: chown root:" + user.GroupName() + " ./program "},
 		{systemd: 219, damage: "rm secret"},
 		{systemd: 247, damage: `sed -i "s,: secret,: $PWD/secret," node.yaml; chmod 0 secret`, want: "fail cannot read ./secret Run: chown root:"},
 		{systemd: 219, damage: "mkdir disk; mv data disk; sed -i s,/data,/disk/data, node.yaml; chmod 666 disk", want: "fail cannot write ./disk/data Move it, or open the way to it: chmod a+x ./disk\n"},
@@ -108,6 +123,21 @@ func TestFilesAreTriedAsTheService(t *testing.T) {
 		}
 		if len(d.findings) != min(len(tt.want), 1) || !strings.HasPrefix(got, tt.want) {
 			t.Errorf("%+v: got %q", tt, got)
+		}
+	}
+}
+
+func TestServiceThatDoesNotStayUp(t *testing.T) {
+	for state, want := range map[unit.State]string{
+		{}: "[]",
+		{Restarting: true, LastError: "disk full"}: "[{node fail the service keeps restarting\nlast error: disk full Correct the cause;",
+		{Restarting: true}:                         "[{node fail the service keeps restarting Correct the cause;",
+		{Failed: true, LastError: "no key"}:        "[{node warn the service has failed\nlast error: no key When the cause is corrected, start it again",
+	} {
+		d := doctor{Options: Options{State: state}}
+		d.checkServiceState()
+		if got := fmt.Sprint(d.findings); !strings.HasPrefix(got, want) {
+			t.Errorf("%+v: got %q, want %q", state, got, want)
 		}
 	}
 }

@@ -12,8 +12,6 @@ import (
 	"smppbridge/cmd/internal/unit"
 )
 
-const dropInDir = "/etc/systemd/system/smppbridged.service.d"
-
 // dropInText has the unit's placeholder, so that the service starts without a file that it no longer needs.
 const dropInText = `# smppctl wrote this file.
 [Service]
@@ -46,11 +44,11 @@ func passCredentials(dir string, files []File) error {
 		if inUnit := file.Name == KeyFile || file.Name == secretFile; inUnit || !file.secret {
 			continue
 		}
-		if err := os.MkdirAll(dropInDir, 0o755); err != nil {
+		if err := os.MkdirAll(unit.DropInDir, 0o755); err != nil {
 			return err
 		}
 		text := fmt.Appendf(nil, dropInText, file.Name, filepath.Join(dir, file.Name))
-		if err := replaceFile(filepath.Join(dropInDir, "smppctl-"+file.Name+".conf"), text, permissions{0o644, -1, -1}); err != nil {
+		if err := replaceFile(filepath.Join(unit.DropInDir, "smppctl-"+file.Name+".conf"), text, permissions{0o644, -1, -1}); err != nil {
 			return err
 		}
 	}

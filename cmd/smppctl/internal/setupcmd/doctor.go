@@ -14,6 +14,7 @@ import (
 	"smppbridge/cluster/raftlog"
 	"smppbridge/cmd/internal/ntp"
 	"smppbridge/cmd/internal/runas"
+	"smppbridge/cmd/internal/unit"
 	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/cmd/smppctl/internal/doctor"
 )
@@ -64,6 +65,9 @@ func NewDoctor() *cobra.Command {
 			}
 			if i := slices.IndexFunc(trialFlags, cmd.Flags().Changed); i >= 0 {
 				return errors.New(cli.Translate(cmd, "trial.needs_send", trialFlags[i]))
+			}
+			if runas.IsServiceConfig(o.File) {
+				o.State = unit.CurrentState()
 			}
 			findings := doctor.Run(cmd.Context(), o)
 			if err := cmp.Or(cmd.Context().Err(), PrintChecks(cmd, findings, asJSON)); err != nil {
