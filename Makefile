@@ -111,7 +111,7 @@ package: build
 image: go-version
 	GO='$(GO)' ENGINE='$(ENGINE)' systemd/package/image.sh
 
-# "BOX FOLDER COMMAND" must run COMMAND as root in a throwaway Debian 12 with systemd, in a copy of FOLDER.
+# "BOX FOLDER COMMAND" must run COMMAND as root in a throwaway Debian 12 with systemd and acl, in a copy of FOLDER.
 package-test: package $(RELEASED_DAEMON) $(RELEASED_PACKAGE)
 	$(if $(BOX),,$(error BOX is not set; see the comment in the Makefile))
 	rm -rf $(BIN)/box && mkdir $(BIN)/box

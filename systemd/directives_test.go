@@ -34,8 +34,8 @@ var hardening = regexp.MustCompile(`^(Protect|Restrict|Lock|MemoryDeny|RemoveIPC
 // bySetup has the line of setup.sh that does a newer directive's work.
 var bySetup = map[string]string{
 	"DynamicUser":            "useradd ",
-	"StateDirectory":         "make_folder /var/lib/smppbridge 0700",
-	"LogsDirectory":          "make_folder /var/log/smppbridge 0750",
+	"StateDirectory":         "make_folder $data 0700",
+	"LogsDirectory":          "make_folder $logs 0750",
 	"ConfigurationDirectory": "install -d $etc",
 	"LoadCredential":         "if systemd_before 247",
 	"SetCredential":          "if systemd_before 247",

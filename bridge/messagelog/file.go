@@ -9,8 +9,8 @@ import (
 	"strconv"
 )
 
-// fileMode makes the log files readable for the daemon's Unix group. A log collector can join
-// that group.
+// fileMode lets a default ACL on the directory grant a log collector read access: the group's bits
+// are the ACL's mask.
 const fileMode = 0o640
 
 // A rotatingFile is a log file together with its rotated files path.1, path.2 and so on. The

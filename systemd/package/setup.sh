@@ -73,6 +73,47 @@ for unit in /etc/systemd/system/smppbridged.service $copy; do
 	fi
 done
 
+# StateDirectory and LogsDirectory stop the service if their folder is a mount point or the operator's link.
+# A drop-in then turns them off. It stays while the disk is missing, or systemd would make an empty folder.
+data=/var/lib/smppbridge
+logs=/var/log/smppbridge
+data_drop_in=/etc/systemd/system/smppbridged.service.d/00-data-disk.conf
+logs_drop_in=/etc/systemd/system/smppbridged.service.d/00-logs-disk.conf
+
+is_private_link() {
+	case $(readlink "$1") in private/* | "${1%/*}"/private/*) ;; *) false ;; esac
+}
+is_relocated() {
+	if [ -L "$1" ]; then ! is_private_link "$1"; else mountpoint -q "$1"; fi
+}
+# write_drop_in FILE LINE...
+write_drop_in() {
+	file=$1
+	shift
+	mkdir -p "${file%/*}"
+	printf '%s\n' '# setup wrote this file, and replaces it.' "$@" >"$file.new"
+	mv "$file.new" "$file"
+}
+
+if is_private_link $data; then
+	rm -f $data_drop_in
+elif is_relocated $data; then
+	if [ -e /var/lib/private/smppbridge/state.db ] && [ ! -e $data/state.db ]; then
+		echo "Warning: the node's data is in /var/lib/private/smppbridge, but $data leads elsewhere."
+		echo "If its disk is mounted, stop the service, move the data there, and run: '$share/setup'"
+	else
+		# RequiresMountsFor follows no link.
+		target=$(readlink -m $data | sed 's/[\\"]/\\&/g; s/%/%%/g')
+		write_drop_in $data_drop_in '[Unit]' "RequiresMountsFor=\"$target\"" '[Service]' StateDirectory= ReadWritePaths=$data
+	fi
+fi
+if is_private_link $logs; then
+	rm -f $logs_drop_in
+elif is_relocated $logs; then
+	# The node sends also without its message log, so it does not need that disk.
+	write_drop_in $logs_drop_in '[Service]' LogsDirectory= ReadWritePaths=-$logs
+fi
+
 if has_systemd; then systemctl daemon-reload; fi
 # The link that enables the service must follow the unit to its new place.
 wanted=/etc/systemd/system/multi-user.target.wants/smppbridged.service
@@ -92,15 +133,28 @@ if systemd_before 247 && [ "$user" = smppbridge ]; then
 	done
 fi
 
-# make_folder FOLDER MODE does the work of StateDirectory and LogsDirectory.
+# make_folder FOLDER MODE DROP-IN does the work of StateDirectory and LogsDirectory.
 make_folder() {
-	[ -e "$1" ] || [ -L "$1" ] || install -d -m "$2" -o "$user" -g "$(id -g "$user")" "$1"
-	if ! $running && [ "$(stat -Lc %U "$1")" = root ]; then chown -R "$user:$(id -g "$user")" "$1/"; fi
+	# A link can lead to another program's files.
+	if [ -L "$1" ]; then return; fi
+	# The node must not begin with empty data in the place of a missing disk.
+	if [ -e "$3" ] && ! mountpoint -q "$1"; then return; fi
+	[ -e "$1" ] || install -d -m "$2" -o "$user" -g "$(id -g "$user")" "$1"
+	if ! $running && [ "$(stat -c %U "$1")" = root ]; then chown -R "$user:$(id -g "$user")" "$1"; fi
 }
 if systemd_before 235; then
-	make_folder /var/lib/smppbridge 0700
-	make_folder /var/log/smppbridge 0750
+	make_folder $data 0700 $data_drop_in
+	make_folder $logs 0750 $logs_drop_in
 fi
+
+# check_owner FOLDER DROP-IN
+check_owner() {
+	if [ -e "$2" ] && [ "$(stat -Lc %U "$1" 2>/dev/null)" != "$user" ]; then
+		echo "Warning: $(readlink -m "$1") is missing, or does not belong to $user. Run: smppctl doctor"
+	fi
+}
+check_owner $data $data_drop_in
+check_owner $logs $logs_drop_in
 
 # say ENGLISH CHINESE prints Chinese only on a terminal that uses UTF-8.
 say() {

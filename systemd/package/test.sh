@@ -57,6 +57,12 @@ replace_with() {
 	under_binds ok dpkg --configure smppbridge
 }
 
+check_old_data() {
+	smppctl config check $etc/smppbridged.yaml
+	smppctl where 0000000001 | grep DELIVERED
+	send
+}
+
 step "install, and follow the first page"
 apt-get install -qy ./smppbridge_*.deb >install.log
 grep "smppbridged dev" install.log
@@ -97,7 +103,8 @@ port_closed
 
 step "start the service"
 mv $etc/access_key.away $etc/access_key
-smppctl doctor
+smppctl doctor | tee doctor.log
+grep -q "last error: .*$etc/access_key" doctor.log
 systemctl enable --now smppbridged
 send
 wait_for grep -q DELIVRD /var/log/smppbridge/messages.log
@@ -139,19 +146,22 @@ dpkg -x smppbridge_*.deb unpacked
 chown root: $etc/access_key $etc/callback_secret
 chmod 0600 $etc/access_key $etc/callback_secret
 if [ -d released ]; then
-	step "upgrade from the newest release, and go back"
+	step "upgrade from the newest release"
 	remove_data
 	echo 'cluster: {hold_version: true}' >>$etc/smppbridged.yaml
 	dpkg -i released/smppbridge.deb >/dev/null
 	systemctl enable --now smppbridged
 	send
-	for package in smppbridge_*.deb released/smppbridge.deb; do
-		replace_with "$package"
-		smppctl config check $etc/smppbridged.yaml
-		smppctl where 0000000001 | grep DELIVERED
-		send
-	done
+	replace_with smppbridge_*.deb
+	check_old_data
+	. ./test_disks.sh
+
+	step "go back, with the data on the volume"
+	replace_with released/smppbridge.deb
+	check_old_data
 	dpkg --purge smppbridge
+	umount /var/lib/smppbridge
+	rm /etc/systemd/system/smppbridged.service.d/00-*-disk.conf
 	sed -i /hold_version/d $etc/smppbridged.yaml
 fi
 

@@ -23,7 +23,11 @@ printf '[Service]\nUser=root\n' >/etc/systemd/system/smppbridged.service.d/root.
 set_up_under 219
 [ "$(stat -c %a:%U $etc/access_key /var/lib/smppbridge | xargs)" = "600:root 700:root" ]
 rm /etc/systemd/system/smppbridged.service.d/root.conf
+mv /var/log/smppbridge /var/log/shared
+ln -s shared /var/log/smppbridge
 set_up_under 219
+[ "$(stat -c %U /var/log/shared)" = root ] # Another program may use the folder behind a link.
+chown smppbridge /var/log/shared
 systemctl enable --now smppbridged
 [ "$(readlink "/proc/$(property MainPID)/exe")" = "$prefix/bin/smppbridged" ]
 send
@@ -52,4 +56,5 @@ systemctl start smppbridged
 send
 systemctl disable --now smppbridged
 rm /usr/local/sbin/{systemctl,smppctl,smppbridged} /usr/local/lib/systemd/system/smppbridged.service
+rm /etc/systemd/system/smppbridged.service.d/00-logs-disk.conf
 hash -r
