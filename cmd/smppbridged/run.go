@@ -34,14 +34,15 @@ func newRun() *cobra.Command {
 }
 
 // run runs a node with the given configuration file until ctx ends.
-func run(ctx context.Context, file string, stderr io.Writer) error {
+func run(ctx context.Context, file string, stderr io.Writer) (err error) {
 	cfg, defaultID, err := configs.ReadNode(file, true)
 	if err != nil {
 		return usageError{err}
 	}
 	level := new(slog.LevelVar)
 	log := newLogger(stderr, cfg.Log, level)
-	keepDataOwner(file, cfg.DataDir, log)
+	explain := keepDataOwner(file, cfg.DataDir, log)
+	defer func() { err = explain(err) }()
 	opts, err := nodeOptions(cfg, log)
 	if err != nil {
 		return usageError{err}

@@ -28,12 +28,16 @@ func Lookup(name string) (User, error) {
 	if err != nil {
 		return User{}, err
 	}
+	return fromAccount(account), nil
+}
+
+func fromAccount(account *user.User) User {
 	u := User{ID: number(account.Uid), Group: number(account.Gid)}
 	groups, _ := account.GroupIds() // After an error, only the primary group counts.
 	for _, id := range groups {
 		u.Groups = append(u.Groups, number(id))
 	}
-	return u, nil
+	return u
 }
 
 // Join adds a supplementary group, given by its name or number. It ignores an unknown name.
@@ -67,7 +71,14 @@ func Owner(path string) (User, error) {
 	if parent := filepath.Dir(path); errors.Is(err, fs.ErrNotExist) && parent != path {
 		return Owner(parent)
 	}
-	return User{ID: int(s.Uid), Group: int(s.Gid)}, err
+	if err != nil {
+		return User{}, err
+	}
+	owner := User{ID: int(s.Uid), Group: int(s.Gid)}
+	if account, err := user.LookupId(strconv.Itoa(owner.ID)); err == nil {
+		owner.Groups = fromAccount(account).Groups
+	}
+	return owner, nil
 }
 
 // IsServiceConfig reports whether path is any spelling of ServiceConfig.

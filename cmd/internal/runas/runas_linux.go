@@ -43,7 +43,8 @@ func (u User) takeThread() error {
 }
 
 // OwnNewFiles makes the user the owner of each file that this process creates from now on. Unlike
-// a chown at the end, that also holds after a crash. The process keeps root's access to all files.
+// a chown at the end, that also holds after a crash. The process can still read all files, but writes
+// only where the user may write. So the user gains nothing by planting a link.
 //
 // It fails without root's capabilities, and in a program that uses cgo.
 func (u User) OwnNewFiles() error {
@@ -53,17 +54,24 @@ func (u User) OwnNewFiles() error {
 		return os.NewSyscallError("capget", err)
 	}
 	// setfsuid(2) reports no error, so check beforehand.
-	const needed = 1<<unix.CAP_SETUID | 1<<unix.CAP_SETGID | 1<<unix.CAP_DAC_OVERRIDE | 1<<unix.CAP_FOWNER
+	const needed = 1<<unix.CAP_SETUID | 1<<unix.CAP_SETGID
 	if caps[0].Effective&needed != needed {
 		return os.ErrPermission
 	}
+	readAll := caps[0].Effective & (1 << unix.CAP_DAC_READ_SEARCH)
 	if _, _, errno := syscall.AllThreadsSyscall(unix.SYS_SETFSGID, uintptr(u.Group), 0, 0); errno != 0 {
 		return os.NewSyscallError("setfsgid", errno)
 	}
 	if _, _, errno := syscall.AllThreadsSyscall(unix.SYS_SETFSUID, uintptr(u.ID), 0, 0); errno != 0 {
 		return os.NewSyscallError("setfsuid", errno)
 	}
+	// Root's groups would give write access too. A user namespace can forbid this call.
+	_ = syscall.Setgroups(u.Groups)
 	// The kernel has now turned off the capabilities for files; see capabilities(7).
+	if err := unix.Capget(&header, &caps[0]); err != nil {
+		return os.NewSyscallError("capget", err)
+	}
+	caps[0].Effective |= readAll
 	_, _, errno := syscall.AllThreadsSyscall(unix.SYS_CAPSET, uintptr(unsafe.Pointer(&header)), uintptr(unsafe.Pointer(&caps[0])), 0)
 	if errno != 0 {
 		return os.NewSyscallError("capset", errno)

@@ -4,8 +4,12 @@ import (
 	"cmp"
 	"errors"
 	"os"
+	"os/exec"
 	"slices"
+	"syscall"
 	"testing"
+
+	"golang.org/x/sys/unix"
 )
 
 const nobody = 65534
@@ -42,6 +46,53 @@ func TestOrdinaryUserCannotOwnFilesAsAnother(t *testing.T) {
 	if id != ordinary.ID || os.Geteuid() != before {
 		t.Errorf("user = %d in Try and %d after it, want %d and %d", id, os.Geteuid(), ordinary.ID, before)
 	}
+}
+
+// OwnNewFiles cannot be undone, so the test repeats itself in a child process.
+func TestRootWritesOnlyWhereTheOwnerMay(t *testing.T) {
+	const dirEnv = "RUNAS_TEST_DIR"
+	if os.Geteuid() != 0 {
+		t.Skip("needs root")
+	}
+	dir := os.Getenv(dirEnv)
+	if dir == "" {
+		child := exec.Command(os.Args[0], "-test.run=^"+t.Name()+"$")
+		child.Env = append(os.Environ(), dirEnv+"="+t.TempDir())
+		if out, err := child.CombinedOutput(); err != nil {
+			t.Errorf("%v\n%s", err, out)
+		}
+		return
+	}
+	secret, data := dir+"/secret", dir+"/data"
+	if err := errors.Join(os.WriteFile(secret, nil, 0o600), os.Chmod(secret, 0o620), os.Mkdir(data, 0o700),
+		os.Symlink(secret, data+"/link"), os.Chown(data, nobody, nobody), syscall.Setgroups([]int{0})); err != nil {
+		t.Skip("root lacks capabilities here:", err)
+	}
+	readsAll := hasCapability(unix.CAP_DAC_READ_SEARCH)
+	if err := (User{ID: nobody, Group: nobody}).OwnNewFiles(); err != nil || !readsAll {
+		t.Skip("this root or this build cannot keep the right to read:", err)
+	}
+	if _, err := os.ReadFile(secret); err != nil {
+		t.Errorf("root cannot read its own file: %v", err)
+	}
+	if err := os.WriteFile(data+"/new", nil, 0o600); err != nil {
+		t.Error(err)
+	} else if owner, err := Owner(data + "/new"); err != nil || owner.ID != nobody {
+		t.Errorf("owner of a new file = %+v, %v", owner, err)
+	}
+	for name, err := range map[string]error{
+		"write": os.WriteFile(data+"/link", nil, 0o600), "chmod": os.Chmod(data+"/link", 0o666), "chown": os.Chown(data+"/link", nobody, nobody),
+	} {
+		if !errors.Is(err, os.ErrPermission) {
+			t.Errorf("%s through the link: error = %v, want a refusal", name, err)
+		}
+	}
+}
+
+func hasCapability(number uint) bool {
+	var caps [2]unix.CapUserData
+	err := unix.Capget(&unix.CapUserHeader{Version: unix.LINUX_CAPABILITY_VERSION_3}, &caps[0])
+	return err == nil && caps[0].Effective&(1<<number) != 0
 }
 
 func TestTryNeverRunsAsTheWrongUser(t *testing.T) {
