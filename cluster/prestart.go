@@ -36,11 +36,10 @@ func checkState(l *raftlog.Log, applied func() (index, term uint64), log *slog.L
 	}
 	switch {
 	case s.applied > 0 && s.term < s.appliedTerm:
-		return s, fmt.Errorf("%w: the file holds index %d of term %d, but the log knows only term %d; "+
-			"put back the log's folder that belongs to the file", ErrLogLost, s.applied, s.appliedTerm, s.term)
+		return s, fmt.Errorf("%w: the state file holds index %d of term %d, but the log knows only term %d",
+			ErrLogLost, s.applied, s.appliedTerm, s.term)
 	case s.last > 0 && s.first > s.applied+1:
-		return s, fmt.Errorf("%w: the file ends at index %d and the log begins at %d; "+
-			"put back the file that belongs to the log, or remove both and join again", ErrLogLost, s.applied, s.first)
+		return s, fmt.Errorf("%w: the state file ends at index %d and the log begins at %d", ErrLogLost, s.applied, s.first)
 	}
 	stale, err := staleLog(l, s)
 	if err != nil || !stale {

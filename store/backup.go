@@ -75,7 +75,7 @@ func (n *Snapshot) WriteBackup(w io.Writer) error {
 // and collects the checksums.
 type backupWriter struct {
 	w      io.Writer
-	file   io.ReaderAt
+	file   *os.File
 	used   []bool // for each page; set with the first block
 	label  backupLabel
 	offset int64 // file offset of the current block
@@ -97,7 +97,9 @@ func (b *backupWriter) Write(p []byte) (n int, err error) {
 
 func (b *backupWriter) flush() (err error) {
 	if b.offset == 0 {
-		if b.used, err = usedPages(b.file, b.block, b.label); err != nil {
+		root := binary.NativeEndian.Uint64(b.block[metaRootOffset:])
+		freelist := binary.NativeEndian.Uint64(b.block[metaFreelistOffset:])
+		if b.used, err = walkPages(b.file, b.label.stateSize, b.label.pageSize, root, freelist); err != nil {
 			return err
 		}
 	}

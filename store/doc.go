@@ -205,7 +205,8 @@
 // Numbers in keys are 8 bytes, big endian. So most keys are inserted in ascending order, which
 // is fast in bbolt. Small records that change often are stored separately from large records.
 // The indexes by phone number and by BizID, and the number of waiting messages per account,
-// exist only in memory. Open rebuilds them (load.go, load_indexes.go).
+// exist only in memory. Open rebuilds them (load.go, load_indexes.go), after it has checked
+// the file's pages (damage.go, pages.go).
 //
 // # Memory
 //

@@ -1,7 +1,6 @@
 package store
 
 import (
-	"bytes"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -11,7 +10,6 @@ import (
 
 	bolt "go.etcd.io/bbolt"
 
-	"smppbridge/store/internal/prefetch"
 	"smppbridge/store/internal/sharedlock"
 )
 
@@ -23,14 +21,11 @@ type loadedState struct {
 	view    view
 }
 
-// load opens a state file and rebuilds the in-memory state from it.
+// load opens a state file that has passed inspect, and rebuilds the in-memory state from it.
 //
 // When bbolt opens a file for writing, it checks every page. That takes seconds for a large
 // file. So load builds the in-memory state at the same time, from a second, read-only handle.
 func (s *Store) load(path string) (*loadedState, error) {
-	if _, err := s.inspect(path, false); err != nil {
-		return nil, err
-	}
 	f, err := os.OpenFile(path, os.O_RDWR, 0)
 	if err != nil {
 		return nil, err
@@ -43,7 +38,6 @@ func (s *Store) load(path string) (*loadedState, error) {
 	l := newLoadedState()
 	var stateErr, attemptsErr error
 	var tasks sync.WaitGroup
-	tasks.Go(func() { prefetch.File(path) })
 	// rebuild and loadAttempts fill different fields of l.
 	tasks.Go(func() { stateErr = guard(func() error { return reader.View(l.rebuild) }) })
 	tasks.Go(func() { attemptsErr = guard(func() error { return reader.View(l.loadAttempts) }) })
@@ -76,51 +70,6 @@ func newLoadedState() *loadedState {
 			orphans: map[string][]uint64{}, registry: registry{},
 		},
 	}
-}
-
-// inspect reads the header of a file that may be damaged. It checks the file size first,
-// because reading a truncated memory-mapped file would crash the process. If the argument
-// "walk" is true, inspect also reads every key in the file. This extra check is for files
-// received over the network.
-func (s *Store) inspect(path string, walk bool) (header, error) {
-	o := s.boltOptions()
-	o.ReadOnly, o.InitialMmapSize = true, 0
-	db, err := openBolt(path, o)
-	if err != nil {
-		return header{}, err
-	}
-	var h header
-	err = guard(func() error {
-		return db.View(func(tx *bolt.Tx) error {
-			info, err := os.Stat(path)
-			if err != nil {
-				return err
-			}
-			if info.Size() < tx.Size() {
-				return fmt.Errorf("the file is cut short: %d bytes of %d", info.Size(), tx.Size())
-			}
-			if h, err = readHeader(tx); err != nil || !walk {
-				return err
-			}
-			return walkAll(tx)
-		})
-	})
-	return h, errors.Join(err, db.Close())
-}
-
-// walkAll checks that the keys of every bucket are in ascending order.
-func walkAll(tx *bolt.Tx) error {
-	for id := range bucketCount {
-		c := id.find(tx).Cursor()
-		var last []byte
-		for k, _ := c.First(); k != nil; k, _ = c.Next() {
-			if bytes.Compare(k, last) <= 0 {
-				return fmt.Errorf("bucket %s: keys do not ascend: %w", id.name(), errCodec)
-			}
-			last = k
-		}
-	}
-	return nil
 }
 
 func (l *loadedState) rebuild(tx *bolt.Tx) error {

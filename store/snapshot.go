@@ -120,7 +120,7 @@ func syncFile(path string) error {
 // installSnapshot refuses an invalid file or a file from another cluster. It deletes a file
 // that is not newer than the current state.
 func (s *Store) installSnapshot(path string) error {
-	h, err := s.inspect(path, true)
+	h, err := s.inspect(path)
 	switch {
 	case err != nil:
 		return err

@@ -121,7 +121,7 @@ func Open(path string, o Options) (*Store, error) {
 	}
 	s := &Store{path: path, options: o, log: o.Log, watchers: map[*watcher]struct{}{}}
 	if err := s.open(); err != nil {
-		return nil, fmt.Errorf("open store %s: %w", path, err)
+		return nil, fmt.Errorf("open store %s: %w", path, markDamage(err))
 	}
 	return s, nil
 }
@@ -136,6 +136,9 @@ func (s *Store) open() error {
 			return fmt.Errorf("create: %w", err)
 		}
 	case err != nil:
+		return err
+	}
+	if _, err := s.inspect(s.path); err != nil {
 		return err
 	}
 	l, err := s.load(s.path)
@@ -223,16 +226,6 @@ func guardOpen(open func() (*bolt.DB, error)) (db *bolt.DB, err error) {
 		return nil, ErrLocked
 	}
 	return db, err
-}
-
-// guard runs f and converts a panic into an error. bbolt panics when it finds a damaged page.
-func guard(f func() error) (err error) {
-	defer func() {
-		if p := recover(); p != nil {
-			err = fmt.Errorf("the file is damaged: %v", p)
-		}
-	}()
-	return f()
 }
 
 // Close waits for all readers and closes the file. It discards uncommitted changes.

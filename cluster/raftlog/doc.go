@@ -21,6 +21,7 @@
 //   - stable.go: the node's term and votes
 //   - sync_time.go: how long a sync takes at present
 //   - walrepair.go: repair after a crash during the switch to a new segment
+//   - damage.go: recognizing damaged files at the start
 //   - fault.go: stopping after a failed write
 //   - logger.go, logger_repeats.go: log output of the Raft libraries
 //

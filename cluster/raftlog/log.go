@@ -82,8 +82,11 @@ func Open(opts Options) (*Log, error) {
 	if err := os.MkdirAll(opts.Dir, 0o700); err != nil {
 		return nil, fmt.Errorf("raft log: %w", err)
 	}
-	if repaired, err := repairTail(opts.Dir); err != nil {
+	if err := checkMetaStore(opts.Dir); err != nil {
 		return nil, err
+	}
+	if repaired, err := repairTail(opts.Dir); err != nil {
+		return nil, markDamage(opts.Dir, err)
 	} else if repaired {
 		opts.Log.Warn("raft log repaired after a crash between two segments")
 	}
@@ -97,7 +100,7 @@ func Open(opts Options) (*Log, error) {
 		wal.WithSegmentFiler(&l.aging))
 	if err != nil {
 		files.close()
-		return nil, fmt.Errorf("raft log in %s: %w", filepath.Base(opts.Dir), err)
+		return nil, fmt.Errorf("raft log in %s: %w", filepath.Base(opts.Dir), markDamage(opts.Dir, err))
 	}
 	l.tail = newTail(l.write)
 	return l, nil

@@ -72,6 +72,9 @@ func main() {
 		if exitCode(err) == exitUsage && os.Getenv("NOTIFY_SOCKET") != "" {
 			err = fmt.Errorf("%w\n%s", err, unit.DoctorHint)
 		}
+		if isDamage(err) {
+			err = fmt.Errorf("%w; %s", err, damageAdvice)
+		}
 		stderr.close(fmt.Sprintln(unit.ErrorPrefix, err))
 		os.Exit(exitCode(err))
 	}
@@ -84,12 +87,23 @@ func exitCode(err error) int {
 	if errors.As(err, new(usageError)) || errors.Is(err, cluster.ErrOtherNode) {
 		return exitUsage
 	}
-	for _, data := range []error{bridge.ErrSucceeded, store.ErrDiverged, store.ErrVersion, cluster.ErrLogLost, cluster.ErrRemoved, node.ErrBadData} {
+	if isDamage(err) {
+		return exitData
+	}
+	for _, data := range []error{bridge.ErrSucceeded, store.ErrDiverged, store.ErrVersion, cluster.ErrRemoved, node.ErrBadData} {
 		if errors.Is(err, data) {
 			return exitData
 		}
 	}
 	return exitFailed
+}
+
+const damageAdvice = `see "Damaged files" in the manual's recovery.md`
+
+// isDamage reports whether the state file or the Raft log is damaged, or they do not belong together.
+func isDamage(err error) bool {
+	var file interface{ Damaged() bool }
+	return errors.As(err, &file) && file.Damaged() || errors.Is(err, cluster.ErrLogLost)
 }
 
 func newRoot() *cobra.Command {

@@ -25,6 +25,10 @@ import (
 // replacedName is the prefix of the folder to which --replace moves old data.
 const replacedName = "replaced-"
 
+// verifyingName is the temporary folder for a backup that is only verified. Unlike
+// node.RecoveringName, it does not mark an interrupted recovery.
+const verifyingName = "verifying"
+
 func newRecover() *cobra.Command {
 	r := &recoverer{}
 	var file string
@@ -60,8 +64,8 @@ Exit codes:
 			}
 			r.out, r.cfg, r.defaultID = cmd.OutOrStdout(), cfg, defaultID
 			r.log = slog.New(slog.NewTextHandler(cmd.ErrOrStderr(), &slog.HandlerOptions{Level: slog.LevelWarn}))
-			keepDataOwner(file, cfg.DataDir, r.log)
-			return recoverError(r.recover())
+			explain := keepDataOwner(file, cfg.DataDir, r.log)
+			return explain(recoverError(r.recover()))
 		},
 	}
 	cmd.Flags().StringVar(&file, "config", runas.ServiceConfig, "the node's configuration file")
@@ -193,7 +197,13 @@ func (r *recoverer) recoverBackup() error {
 	if err := r.checkDataDir(); err != nil {
 		return err
 	}
-	folder := r.path(node.RecoveringName)
+	folder := r.path(verifyingName)
+	if err := os.RemoveAll(folder); err != nil {
+		return err
+	}
+	if r.yes {
+		folder = r.path(node.RecoveringName)
+	}
 	if err := os.RemoveAll(folder); err != nil {
 		return err
 	}
@@ -226,6 +236,9 @@ func (r *recoverer) checkDataDir() error {
 		}
 	}
 	if node.CheckInterruptedRecovery(r.cfg.DataDir) != nil {
+		if !r.yes {
+			return nil
+		}
 		return os.RemoveAll(r.path(node.RaftName)) // The interrupted recovery may have left a Raft log.
 	}
 	if data := exists(r.path(node.StateName)) || exists(r.path(node.RaftName)); data && !r.replace {

@@ -218,6 +218,7 @@ func TestBackupCutShort(t *testing.T) {
 				if _, err := node.Start(t.Context(), s.Opts); err == nil || exitCode(err) != exitData {
 					t.Errorf("start after an interrupted recovery: error = %v, want exit code 65", err)
 				}
+				wantRecoverError(s, exitUsage, "add --yes", "--backup", backup) // This must not end the refusal.
 				wantRecoverError(s, exitData, "interrupted", "--yes")
 				mustRecover(s, "--backup", backup)
 				s.Opts.HTTP.Listen = nodetest.FreeAddr(t)
