@@ -54,6 +54,7 @@ func TestUsersAndLogins(t *testing.T) {
 	run("", "user token script", "Bearer smppb_")
 	run("", "user list --token-file script", "script admin token 20")
 	run("", "user list --token-file script", "NAME ROLE LOGIN EXPIRES (UTC+8) duty1")
+	run(password+"\na long \xc3\xdc\xc2\xeb in GBK\n", "user password", "not valid UTF-8")
 	run(password+"\na long new password\n", "user password", "was changed")
 	run("a long new password", "login duty1", "logged in;")
 	saved, err := os.ReadFile(adminapi.UserTokens().Saved)

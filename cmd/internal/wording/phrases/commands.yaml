@@ -20,6 +20,7 @@
 'the identity provider sent no usable name or role': '身份提供方未返回可用的用户名或角色'
 'OpenID Connect needs a local admin; run `smppctl user add` first': 'OpenID Connect 需要一个本地管理员；请先运行 `smppctl user add`'
 'you are not logged in; to reset a password, run `smppctl user password NAME`': '您尚未登录；如要重置密码，请运行 `smppctl user password NAME`'
+'the new password is not valid UTF-8; use only ASCII, or correct the terminal''s locale': '新密码不是有效的 UTF-8；请只用 ASCII 字符，或修正终端的 locale 设置'
 'the new password must have at least 12 characters': '新密码至少需要 12 个字符'
 'a user has either a password or a token; add a second user for the other kind': '一个用户只能使用密码或令牌中的一种；如需另一种，请再添加一个用户'
 'the name must have 1 to 64 letters, digits or the characters ._@-, and begin with a letter or digit': '用户名应为 1 至 64 个字母、数字或 ._@- 字符，并以字母或数字开头'

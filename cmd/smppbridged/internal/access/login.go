@@ -163,6 +163,10 @@ func (g *Guard) ChangePassword(r Request, req adminapi.PasswordRequest) (out adm
 	if utf8.RuneCountInString(req.New) < minPassword {
 		return out, adminapi.Refuse(http.StatusBadRequest, "the new password must have at least 12 characters")
 	}
+	// JSON has replaced each invalid byte with U+FFFD, so other passwords would match this one too.
+	if strings.ContainsRune(req.New, utf8.RuneError) {
+		return out, adminapi.Refuse(http.StatusBadRequest, "the new password is not valid UTF-8; use only ASCII, or correct the terminal's locale")
+	}
 	old, err := g.verify(r.Request, c.Name, req.Old)
 	if err != nil {
 		return out, err

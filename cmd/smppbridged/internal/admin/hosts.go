@@ -42,13 +42,13 @@ func GuardHosts(cfg configs.HTTP, h, otherSite http.Handler) http.Handler {
 	})
 }
 
-// oldFirefox matches the User-Agent of Firefox before version 70.
-var oldFirefox = regexp.MustCompile(`Gecko/.* Firefox/[1-6]\d\.`)
+// oldBrowser matches the User-Agent of Firefox before version 70, and of Internet Explorer.
+var oldBrowser = regexp.MustCompile(`Gecko/.* Firefox/[1-6]\d\.|Trident/`)
 
-// withOrigin takes the Origin of an old Firefox's form from the Referer. That browser sends neither
+// withOrigin takes the Origin of an old browser's form from the Referer. Such a browser sends neither
 // Origin nor Sec-Fetch-Site, so another site's form would pass as the request of a script.
 func withOrigin(r *http.Request) *http.Request {
-	lacksOrigin := r.Method == http.MethodPost && r.Header.Get("Origin") == "" && oldFirefox.MatchString(r.UserAgent())
+	lacksOrigin := r.Method == http.MethodPost && r.Header.Get("Origin") == "" && oldBrowser.MatchString(r.UserAgent())
 	// No form has these headers.
 	isScript := strings.HasPrefix(r.Header.Get("Authorization"), "Bearer ") ||
 		strings.HasPrefix(r.Header.Get("Content-Type"), "application/json")

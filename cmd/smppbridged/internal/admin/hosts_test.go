@@ -17,10 +17,11 @@ func TestOwnHost(t *testing.T) {
 	}
 }
 
-func TestFormsOfOldFirefoxAreCheckedByReferer(t *testing.T) {
+func TestFormsOfOldBrowsersAreCheckedByReferer(t *testing.T) {
 	const (
 		own       = "http://127.0.0.1:19775"
 		firefox68 = "Mozilla/5.0 (X11; Linux x86_64; rv:68.0) Gecko/20100101 Firefox/68.0"
+		explorer  = "Mozilla/5.0 (Windows NT 6.1; Trident/7.0; rv:11.0) like Gecko"
 	)
 	for _, c := range []struct {
 		method, agent, header, value string
@@ -32,10 +33,14 @@ func TestFormsOfOldFirefoxAreCheckedByReferer(t *testing.T) {
 		{"POST", firefox68, "Referer", "", false},
 		{"POST", firefox68, "Origin", own, true},
 		{"GET", firefox68, "Referer", "http://other.example/", true},
+		{"POST", explorer, "Referer", own + "/accounts", true},
+		{"POST", explorer, "Referer", "http://other.example/", false},
+		{"POST", explorer, "Referer", "", false},
 		// These are scripts, although some have a browser's name.
 		{"POST", firefox68, "Authorization", "Bearer token", true},
 		{"POST", firefox68, "Content-Type", "application/json", true},
 		{"POST", "Mozilla/5.0 Gecko/20100101 Firefox/128.0", "Referer", "", true},
+		{"POST", explorer, "Content-Type", "application/json", true},
 		{"POST", "curl/7.29.0", "Referer", "", true},
 	} {
 		r := httptest.NewRequest(c.method, own+"/pause", nil)
