@@ -1,7 +1,9 @@
 package aliyun
 
 import (
+	"crypto/sha256"
 	"encoding/csv"
+	"encoding/hex"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -52,6 +54,23 @@ func ParseKeys(content []byte) (Keys, error) {
 		return Keys{}, fmt.Errorf("key file: %w", err)
 	}
 	return keys, nil
+}
+
+// KeyIDHash returns a short hash of the ID of the AccessKey that c reads from a file. For an assumed
+// role, that is the key which assumes the role. The result is "" if there is no such key.
+func KeyIDHash(c Credentials) string {
+	switch c := c.(type) {
+	case *Temporary:
+		if role, ok := c.from.(*assumeRole); ok {
+			return KeyIDHash(role.base)
+		}
+	case *keyFile:
+		if keys, err := c.Keys(); err == nil {
+			sum := sha256.Sum256([]byte(keys.reveal().id))
+			return hex.EncodeToString(sum[:8])
+		}
+	}
+	return ""
 }
 
 // newKeyFile loads the file at path. The parse function extracts the AccessKey from the file's

@@ -31,6 +31,10 @@ type Setup struct {
 	Listeners map[string]string `json:"listeners"`  // listen addresses by configuration key, such as "smpp.listen"
 	FileLimit uint64            `json:"file_limit"` // maximum number of open files; 0 = unknown
 	Endpoints []Endpoint        `json:"endpoints"`  // empty until the node has a policy
+
+	// KeyIDHashes has a hash of the AccessKey ID that the node reads from each key file, by the name
+	// under "credentials".
+	KeyIDHashes map[string]string `json:"key_id_hashes,omitempty"`
 }
 
 // KindQueue is the value of Endpoint.Kind for a provider's message queue.

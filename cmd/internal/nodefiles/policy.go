@@ -3,9 +3,13 @@ package nodefiles
 import (
 	"errors"
 	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
 
 	"smppbridge/bridge"
 	"smppbridge/configs"
+	"smppbridge/configs/textfile"
 )
 
 // Policy reads the policy file or directory and checks that the node can use it. The check
@@ -18,6 +22,24 @@ func Policy(cfg *configs.Node) ([]byte, error) {
 	}
 	_, doc, err := CheckPolicy(cfg, file, b)
 	return doc, err
+}
+
+// SkippedPolicyFiles returns a warning for each file in a policy directory that looks like YAML, but
+// is not read. Reading it would let a stray file change a running site.
+func SkippedPolicyFiles(path string) (warnings []error) {
+	if info, err := os.Stat(path); err != nil || !info.IsDir() {
+		return nil
+	}
+	entries, _ := os.ReadDir(path) // Reading the policy reports this error.
+	for _, e := range entries {
+		extension := filepath.Ext(e.Name())
+		looksLikeYAML := strings.EqualFold(extension, ".yml") || strings.EqualFold(extension, ".yaml")
+		hidden := strings.HasPrefix(e.Name(), ".")
+		if looksLikeYAML && extension != ".yaml" && !hidden && !e.IsDir() {
+			warnings = append(warnings, textfile.Errorf("%s is not part of the policy, because its name does not end in .yaml", filepath.Join(path, e.Name())))
+		}
+	}
+	return warnings
 }
 
 // CheckPolicy parses a policy document and checks that a node with this configuration can use

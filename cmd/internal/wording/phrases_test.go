@@ -48,6 +48,7 @@ var phraseSources = []struct {
 	{"cmd/smppbridged/internal/drain/drain.go", false},
 	{"cmd/internal/adminapi/connect.go", false},
 	{"cmd/internal/adminapi/role.go", false},
+	{"cmd/internal/nodefiles/policy.go", false},
 	{"cmd/internal/onboard/check/*.go", false},
 	{"cmd/internal/onboard/infer/*.go", false},
 	{"cmd/internal/onboard/drafts/*.go", false},

@@ -43,6 +43,7 @@ init.join.refused: ["{1} has connected, but does not have this token. Check that
 init.join.passed: ["The checks have passed. Waiting for the other machines…", "检查通过，正在等待其他机器……"]
 init.join.clients: ["Clients bind to {1} with the cluster's accounts.", "客户端可用集群现有的账号连接 {1}。"]
 init.join.started: ["The service runs. smppctl cluster add now joins it.", "服务已启动，接下来由 smppctl cluster add 把它加入集群。"]
+init.join.not_following: ["Unlike the member, this node follows no policy file. It gets the policy from the cluster. To let it follow too, deploy the policy here, set policy.file, policy.follow and policy.watch in {1}, and restart it after it has joined.", "与原有成员不同，本节点不跟随策略文件，而是从集群获取策略。如需让它也跟随，请把策略部署到本机，在 {1} 中设置 policy.file、policy.follow 和 policy.watch，并在加入集群后重启节点。"]
 init.join.dry_run: ["Dry run: nothing was written. A node can join in {1}.", "试运行：未写入任何文件。{1} 可用于加入集群。"]
 init.join.flag: ["--join takes all settings from the member, so omit --{1}", "--join 会从集群成员获取全部配置，请去掉 --{1}"]
 init.join.bad_token: ["standard input has no whole token. Run smppctl cluster add on a member, and paste this machine's token: a port, a dash and 52 characters.", "标准输入中没有完整的令牌。请在集群成员上运行 smppctl cluster add，再粘贴本机的令牌（端口号、短横线和 52 个字符）。"]

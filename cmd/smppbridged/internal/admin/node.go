@@ -10,6 +10,7 @@ import (
 
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/buildinfo"
+	"smppbridge/cmd/internal/nodefiles"
 	"smppbridge/cmd/internal/wording"
 	"smppbridge/cmd/smppbridged/internal/notify"
 	"smppbridge/cmd/smppbridged/internal/policychange"
@@ -82,6 +83,7 @@ func (s *Server) setup(request, empty) (adminapi.Setup, error) {
 	_ = syscall.Getrlimit(syscall.RLIMIT_NOFILE, &limit)
 	return adminapi.Setup{
 		DataDir: s.Config.DataDir, Listeners: adminapi.ListenersOf(s.Config), FileLimit: limit.Cur, Endpoints: adminapi.EndpointsOf(s.Policy()),
+		KeyIDHashes: nodefiles.KeyIDHashes(s.Config.Credentials),
 	}, nil
 }
 

@@ -111,3 +111,19 @@ func TestWatchedChangeWaitsForMessages(t *testing.T) {
 		Want(t, "metric for a blocked policy change", testutil.ToFloat64(s.PolicyFile.Blocked), 0.0)
 	})
 }
+
+func TestWatchingNodeNamesASkippedFileOnce(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		dir := t.TempDir()
+		Want(t, "WriteFile error", os.WriteFile(filepath.Join(dir, "early.yml"), nil, 0o600), nil)
+		s := StartSystem(t, watching(dir))
+		warnings := func(name string) int { return strings.Count(s.Logs.String(), name+" is not part of the policy") }
+		Want(t, "warnings at the start", warnings("early.yml"), 1)
+		Want(t, "WriteFile error", os.WriteFile(filepath.Join(dir, "all.yaml"), s.Opts.Policy, 0o600), nil)
+		Want(t, "WriteFile error", os.WriteFile(filepath.Join(dir, "late.yml"), []byte("accounts: [{system_id: stray}]"), 0o600), nil)
+		Want(t, "policy version", versionAfterPolls(s, 3), 1)
+		Want(t, "warnings after three polls", [2]int{warnings("early.yml"), warnings("late.yml")}, [2]int{1, 1})
+		Want(t, "Reload error", s.PolicyFile.Reload(t.Context(), s.Opts.Node.Policy), nil)
+		Want(t, "warnings after a reload", warnings("late.yml"), 2)
+	})
+}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"slices"
 	"strings"
 	"time"
 
@@ -35,6 +36,7 @@ type Follower struct {
 	// version is the cluster's policy version at the time when the file was last handled.
 	version uint64
 	watch   watchState
+	skipped []string // the last warnings about skipped files
 }
 
 // Seed runs at startup. The argument doc is the content of the policy file. If the cluster has
@@ -43,6 +45,7 @@ type Follower struct {
 // With policy.follow set, Seed also applies a file that has changed while the node was stopped. An
 // unchanged file replaces only a policy that came from this node's file.
 func (f *Follower) Seed(ctx context.Context, doc []byte) error {
+	f.warnOfSkippedFiles()
 	if err := f.Cluster.Sync(ctx); err != nil {
 		return err
 	}
@@ -89,6 +92,8 @@ func (f *Follower) follow(ctx context.Context, cur store.Policy, doc []byte) err
 func (f *Follower) Reload(ctx context.Context, settings configs.NodePolicy) error {
 	before := f.Config.Policy
 	f.Config.Policy = settings
+	f.skipped = nil // A reload repeats the warnings.
+	f.warnOfSkippedFiles()
 	if err := f.reload(ctx); err != nil {
 		f.Config.Policy = before
 		return err
@@ -185,6 +190,20 @@ func (f *Follower) warnIfIgnored(doc []byte) {
 	}
 	f.Log.Warn("the policy file differs from the policy in force and is not applied",
 		"reason", reason, "version", cur.Version, "to_compare", "smppctl policy diff "+cfg.File, advice)
+}
+
+// warnOfSkippedFiles logs each file that the policy directory seems to include, but does not. It logs
+// a file only once.
+func (f *Follower) warnOfSkippedFiles() {
+	var skipped []string
+	for _, warning := range nodefiles.SkippedPolicyFiles(f.Config.Policy.File) {
+		text := warning.Error()
+		if !slices.Contains(f.skipped, text) {
+			f.Log.Warn("a file in the policy directory is skipped", "warning", text)
+		}
+		skipped = append(skipped, text)
+	}
+	f.skipped = skipped
 }
 
 // isOutdated reports whether applying doc would be refused, or would undo a change.

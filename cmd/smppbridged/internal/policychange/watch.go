@@ -49,6 +49,7 @@ func (f *Follower) Due() <-chan time.Time {
 // file, so two polls in a row must return the same content. After an error, the next poll tries
 // again.
 func (f *Follower) Poll(ctx context.Context) {
+	f.warnOfSkippedFiles()
 	version := f.Store.Policy().Version
 	source, err := configs.ReadPolicySource(f.Config.Policy.File)
 	switch {

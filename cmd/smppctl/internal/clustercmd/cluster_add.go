@@ -151,7 +151,13 @@ func (a *clusterAdd) run(ctx context.Context, args []string) error {
 			return err
 		}
 	}
-	return a.joinAll(ctx)
+	if err := a.joinAll(ctx); err != nil {
+		return err
+	}
+	if policy := a.member.Node.Policy; policy.Follow {
+		a.say("not_following", policy.File)
+	}
+	return nil
 }
 
 func (a *clusterAdd) parseNodes(args []string) error {

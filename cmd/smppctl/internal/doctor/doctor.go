@@ -135,6 +135,7 @@ func Run(ctx context.Context, o Options) []Finding {
 		d.add(Warn, "notify", d.text("doctor.nobody_told"), d.text("doctor.nobody_told.advice"))
 	}
 	keys := d.checkSecrets()
+	d.compareKeys()
 	if !d.Offline {
 		d.checkEndpoints(ctx, endpoints, keys)
 	}

@@ -85,6 +85,9 @@ func (d *doctor) checkPolicy() []adminapi.Endpoint {
 		d.failFile("policy", err, d.sprintf("Create the file, or correct policy.file."))
 		return nil
 	}
+	for _, w := range d.words().ExplainEach(nodefiles.SkippedPolicyFiles(file)) {
+		d.add(Warn, "policy", w, d.sprintf("Rename the file, or move it out of the directory."))
+	}
 	var p *configs.Policy
 	content, err := source.Document()
 	if err == nil {
@@ -198,4 +201,17 @@ func (d *doctor) checkSecrets() map[string]keyChain {
 		}
 	}
 	return chains
+}
+
+// compareKeys warns of each key file whose AccessKey the running node does not use. The other checks
+// try the file's key, so the operator might disable the one that the node still needs.
+func (d *doctor) compareKeys() {
+	inFiles := nodefiles.KeyIDHashes(d.cfg.Credentials)
+	for _, name := range slices.Sorted(maps.Keys(inFiles)) {
+		inUse, known := d.running.KeyIDHashes[name]
+		if known && inUse != inFiles[name] {
+			d.add(Warn, "keys", d.sprintf("credentials.%s: the running node uses another AccessKey than the one in %s", name, d.cfg.Credentials[name].File),
+				d.sprintf("Restart the node before you disable the old key: systemctl restart smppbridged"))
+		}
+	}
 }

@@ -15,6 +15,7 @@ import (
 	"smppbridge/bridge/outcome"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/policytext"
+	"smppbridge/cmd/internal/wording"
 	"smppbridge/configs"
 )
 
@@ -37,12 +38,21 @@ func (d *doctor) comparePolicy(ctx context.Context) {
 		d.add(Warn, "policy", d.sprintf("cannot compare %s with the policy in force: %v", file, d.words().CallError(err)), d.sprintf("Run: sudo smppctl doctor"))
 	case policytext.Same(d.document, []byte(inForce.Document)):
 		d.ok("policy", d.sprintf("%s is in force as version %d", file, version))
-	case d.cfg.Policy.Follow:
-		d.add(Warn, "policy", d.sprintf("%s differs from version %d, which is in force", file, version), d.sprintf("Reload the node: systemctl reload smppbridged"))
 	default:
-		d.add(Warn, "policy", d.sprintf("%s differs from version %d, which is in force", file, version),
-			d.text("doctor.update_file", file))
+		d.add(Warn, "policy", d.sprintf("%s differs from version %d, which is in force", file, version), d.differenceAdvice())
 	}
+}
+
+// differenceAdvice says how to make the policy file and the policy in force equal. It never advises a
+// reload, because a reload does not apply an unchanged file over an operator's change.
+func (d *doctor) differenceAdvice() string {
+	file := d.cfg.Policy.File
+	info, err := os.Stat(file)
+	isDirectory := err == nil && info.IsDir()
+	if d.cfg.Policy.Follow || isDirectory {
+		return d.text("doctor.reconcile_file", wording.ShellWord(file))
+	}
+	return d.text("doctor.update_file", file)
 }
 
 // changeAdvice says how to change a key of the policy without undoing other changes.

@@ -64,6 +64,7 @@ func checkPolicyFits(cmd *cobra.Command, n *configs.Node, path string) error {
 	if policy == "" || configs.IsUnresolved(policy) {
 		return nil
 	}
+	warnOfSkippedFiles(cmd, policy)
 	p, err := loadPolicy(policy)
 	if errors.Is(err, fs.ErrNotExist) {
 		printWarnings(cmd, []string{"policy.file: " + policy + " does not exist; the node needs it to start"})

@@ -12,6 +12,7 @@ import (
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/template"
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/nodefiles"
 	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/configs"
 	"smppbridge/configs/textfile"
@@ -23,6 +24,11 @@ func printWarnings(cmd *cobra.Command, warnings []string) {
 	}
 }
 
+// warnOfSkippedFiles names the files that a policy directory seems to include, but does not.
+func warnOfSkippedFiles(cmd *cobra.Command, path string) {
+	printWarnings(cmd, cli.TerminalLanguage(cmd).ExplainEach(nodefiles.SkippedPolicyFiles(path)))
+}
+
 // NewPolicy returns the command "smppctl policy". Its subcommand init comes from package setupcmd.
 func NewPolicy(initCommand *cobra.Command) *cobra.Command {
 	policy := &cobra.Command{Use: "policy", Short: "Show, check or change the cluster's policy"}
@@ -31,6 +37,7 @@ func NewPolicy(initCommand *cobra.Command) *cobra.Command {
 		Short: "Check a policy file and report all errors",
 		Args:  cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
+			warnOfSkippedFiles(cmd, args[0])
 			p, err := loadPolicy(args[0])
 			if err != nil {
 				return err

@@ -99,6 +99,7 @@ func (f *applyFlags) run(cmd *cobra.Command, path string) error {
 	if cmd.Flags().Changed("first") && f.request.First == "" {
 		return textfile.Errorf("--first needs a system_id")
 	}
+	warnOfSkippedFiles(cmd, path)
 	doc, err := readPolicyText(path)
 	if err != nil {
 		return err

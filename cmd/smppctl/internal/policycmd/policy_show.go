@@ -102,6 +102,9 @@ func newPolicyDiff() *cobra.Command {
 		Long: `Compare two policies. OLD and NEW are version numbers or files. The default for OLD is the policy in force.
 The exit code is 0 if they are equal, 1 if they differ, and 2 after an error.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
+			for _, arg := range args {
+				warnOfSkippedFiles(cmd, arg)
+			}
 			diff, err := comparePolicies(cmd.Context(), node, args)
 			if err != nil {
 				return trouble(cmd, err)

@@ -21,6 +21,10 @@ const credentialsPrefix = "$CREDENTIALS_DIRECTORY/"
 type Bundle struct {
 	Config string
 	Files  map[string][]byte // by their names in the folder
+
+	// MemberFollows is true if the member follows a policy file. The new node does not, because its
+	// copy of that file would soon be outdated.
+	MemberFollows bool
 }
 
 // A fileKey is a key of the configuration that names a file to read.
@@ -81,7 +85,7 @@ func (m *Member) Bundle(id, advertise string) (Bundle, error) {
 		return Bundle{}, err
 	}
 	_, err = e.parse(m.File)
-	return Bundle{e.text, files}, err
+	return Bundle{Config: e.text, Files: files, MemberFollows: m.Node.Policy.Follow}, err
 }
 
 var unusualCharacter = regexp.MustCompile(`^[^\w]|[^\w.-]`)

@@ -70,7 +70,7 @@ credentials:
 	files := must(f.Adopt(b, net.ParseIP("203.0.113.2")))
 	n := f.Node
 	for _, pair := range [][2]any{
-		{n.NodeID, "n2"}, {n.DataDir, f.Path("data")}, {n.Policy, configs.NodePolicy{}}, {n.MessageLog.File, ""},
+		{b.MemberFollows, true}, {n.NodeID, "n2"}, {n.DataDir, f.Path("data")}, {n.Policy, configs.NodePolicy{}}, {n.MessageLog.File, ""},
 		{n.Cluster.Advertise, "203.0.113.2:27006"}, {n.Cluster.Listen, "0.0.0.0:27006"}, {n.Cluster.Bootstrap, false},
 		{n.SMPP.Listen, "203.0.113.2:27002"}, {n.SMPP.TLS.Listen, "[::]:27003"}, {n.HTTP.Listen, "127.0.0.1:27004"}, {n.Callback.Listen, "203.0.113.2:27005"},
 		{n.SMPP.TLS.CertFile, "tls___.pem"}, {n.SMPP.TLS.KeyFile, credentialsPrefix + "tls_smpp.key"}, {n.SMPP.TLS.ClientCA, "/outside/ca.pem"},
@@ -188,7 +188,7 @@ func TestJoinWritesOnlyItsOwnFiles(t *testing.T) {
 		return err
 	}
 	for _, name := range []string{"../up", "/abs", "a/b", "..", "", "data", ConfigFile, "a\nUser=root", "a:b"} {
-		if adopt(nil, Bundle{b.Config, map[string][]byte{name: nil}}) == nil {
+		if adopt(nil, Bundle{Config: b.Config, Files: map[string][]byte{name: nil}}) == nil {
 			t.Errorf("a file with the name %q was accepted", name)
 		}
 	}

@@ -67,6 +67,9 @@ func (s *firstSetup) runJoin() error {
 		return s.fail("join.abandoned", err)
 	}
 	started, err := s.install(context.WithoutCancel(ctx), folder, files)
+	if err == nil && offer.MemberFollows {
+		s.say("join.not_following", folder.Path(setup.ConfigFile))
+	}
 	return s.reply(conn, enroll.Reply{Started: started}, err)
 }
 
