@@ -80,6 +80,14 @@ func (s server) await(script, want string) {
 // start runs the node, and returns a function that kills it.
 func (s server) start() (kill func()) {
 	s.t.Helper()
+	kill = s.launch()
+	s.await("smppctl status --ready", "ready")
+	return kill
+}
+
+// launch is like start, but does not wait for the node.
+func (s server) launch() (kill func()) {
+	s.t.Helper()
 	var log daemontest.Log
 	node := exec.Command(daemontest.Program(s.t, "smppbridged"), "run", "--config", s.root+"/etc/smppbridge/smppbridged.yaml")
 	node.Stderr = &log
@@ -94,7 +102,6 @@ func (s server) start() (kill func()) {
 		}
 	})
 	s.t.Cleanup(kill)
-	s.await("smppctl status --ready", "ready")
 	return kill
 }
 
@@ -117,6 +124,18 @@ func firstBlock(t *testing.T, page, heading string) string {
 		t.Fatalf("%s lacks the heading %q", page, heading)
 	}
 	return matches(codeBlock, section)[0]
+}
+
+func newSimulator(t *testing.T) *aliyunsim.Server {
+	daemontest.ClearEnvironment()
+	sim, err := aliyunsim.New(aliyunsim.Config{Accounts: []aliyunsim.Account{{
+		Name: "shop", Keys: []aliyunsim.Key{{ID: "sim-key", Secret: daemontest.SimSecret}}, Signs: []aliyunsim.Sign{{Name: "青禾书店"}},
+		Templates: []aliyunsim.Template{{Code: "SMS_480010002", Content: "Order ${order} is on its way.", Type: aliyunsim.TypeNotice}},
+	}}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return sim
 }
 
 // install writes the files of a node that sends to the simulator.
@@ -146,14 +165,7 @@ func TestOnlyServerDies(t *testing.T) {
 	)
 	// "init --console" and "cluster add" write drop-ins, without which the service does not start.
 	const dropIns = "/etc/systemd/system/smppbridged.service.d"
-	daemontest.ClearEnvironment()
-	sim, err := aliyunsim.New(aliyunsim.Config{Accounts: []aliyunsim.Account{{
-		Name: "shop", Keys: []aliyunsim.Key{{ID: "sim-key", Secret: daemontest.SimSecret}}, Signs: []aliyunsim.Sign{{Name: "青禾书店"}},
-		Templates: []aliyunsim.Template{{Code: "SMS_480010002", Content: "Order ${order} is on its way.", Type: aliyunsim.TypeNotice}},
-	}}})
-	if err != nil {
-		t.Fatal(err)
-	}
+	sim := newSimulator(t)
 	s := install(t, sim)
 	kill := s.start()
 	s.shell(firstBlock(t, "daily.md", "Back up")) // the first backup, of a unit without drop-ins
@@ -184,11 +196,16 @@ func TestOnlyServerDies(t *testing.T) {
 	for _, phone := range []string{sentBefore, sentAfter, neverSent, fresh} {
 		s.awaitDelivery(phone)
 	}
+	wantOneSMSEach(t, sim, sentBefore, sentAfter, neverSent, acceptedLate, fresh)
+}
+
+func wantOneSMSEach(t *testing.T, sim *aliyunsim.Server, phones ...string) {
+	t.Helper()
 	sent := map[string]int{}
 	for _, sms := range sim.Ledger() {
 		sent[sms.Phone]++
 	}
-	for _, phone := range []string{sentBefore, sentAfter, neverSent, acceptedLate, fresh} {
+	for _, phone := range phones {
 		if sent[phone] != 1 {
 			t.Errorf("%s got %d SMS, want 1", phone, sent[phone])
 		}
