@@ -17,6 +17,7 @@ import (
 	"smppbridge/bridge/deadnumbers"
 	"smppbridge/bridge/delivery"
 	"smppbridge/bridge/dispatch"
+	"smppbridge/bridge/internal/handset"
 	"smppbridge/bridge/internal/keptlist"
 	"smppbridge/bridge/internal/liveness"
 	"smppbridge/bridge/internal/streak"
@@ -135,6 +136,7 @@ type Bridge struct {
 	quality    *quality.Controller
 	dead       *deadnumbers.Recorder
 	streaks    *streak.Counts
+	handset    *handset.Times
 	operations *operations
 	waits      *waitExplainer
 }
@@ -154,7 +156,7 @@ func New(cfg Config) (*Bridge, error) {
 	keptTexts := keptlist.New(b.state, b.policy, cfg.Retention)
 	if cfg.Registerer != nil {
 		cfg.Registerer.MustRegister(catalog.NewGauges(b.catalogs, b.policy), newPauseGauges(b), newOverdueGauge(b.state, b.policy))
-		cfg.Registerer.MustRegister(newOutboxGauge(b.state, b.policy), keptTexts)
+		cfg.Registerer.MustRegister(newAccountGauges(b.state, b.policy), keptTexts)
 		store.ObserveFinals(cfg.Store, cfg.NodeID, newResultMetrics(b.policy, b.streaks, cfg.Registerer).count)
 	}
 	b.sessions = session.NewRegistry(b.state, b.policy, cfg.Session, cfg.Registerer)
@@ -162,7 +164,8 @@ func New(cfg Config) (*Bridge, error) {
 		OnRefusal: cfg.OnRefusal, Tracer: cfg.Tracer, QueueOctets: cfg.QueueOctets, Registerer: cfg.Registerer})
 	b.operations = newOperations(b.state, b.policy)
 	b.Pumping, b.dead = pumping.NewDetector(b.state, b.policy, cfg.Registerer), deadnumbers.NewRecorder(b.state)
-	b.streaks.ObserveBeside(b.dead)
+	b.handset = handset.NewTimes(cfg.Registerer)
+	b.streaks.ObserveBeside(b.dead, b.handset)
 	b.Again = &again.Repeater{Node: b.state, Policy: b.policy, Acceptor: b.acceptor, Kept: keptTexts}
 	b.courier = delivery.NewCourier(b.state, b.policy, b.sessions, cfg.Session.ResponseTimeout, cfg.Registerer)
 	b.courier.OnIncoming = cfg.OnIncoming
@@ -214,6 +217,7 @@ func (b *Bridge) usePolicy(p *policy.Policy) {
 	b.sessions.UsePolicy(p)
 	b.quality.PolicyChanged()
 	b.dead.UsePolicy(p.Doc)
+	b.handset.UsePolicy(p.Doc)
 	b.streaks.UsePolicy(p.Doc)
 	b.streaks.Retain(func(account string) bool { return p.Accounts[account] != nil })
 	if b.cfg.Unmatched != nil {

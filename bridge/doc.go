@@ -34,7 +34,7 @@
 //	cancel_many.go  cancels the waiting messages of an account, optionally by template, route or class
 //	pauses.go       pauses an account, a template or a route; optouts.go lists and changes opt-outs
 //	http.go         sets up the HTTP API, and finds and cancels its messages
-//	accounts.go     sets up the reporting on accounts and binds
+//	accounts.go     sets up the reporting on accounts and binds; account_metrics.go exports their gauges
 //	test_message.go submits an operator's test message
 //	keys.go         creates and disables the keys of accounts
 //	uptime.go       reports the cluster's uptime, for the spool

@@ -162,25 +162,3 @@ func (g *overdueGauge) hoursOf(m *store.Message) configs.Hours {
 	}
 	return t.SendingHours()
 }
-
-// newOutboxGauge measures the longest wait in an outbox. It omits removed accounts, because no client
-// can collect their receipts.
-func newOutboxGauge(node *state.Node, current *policy.Current) prometheus.Collector {
-	return prometheus.NewGaugeFunc(prometheus.GaugeOpts{
-		Name: "smppbridge_bridge_outbox_oldest_seconds",
-		Help: "Age of the oldest receipt or incoming message that waits for an account of the policy.",
-	}, func() float64 {
-		p, now := current.Load(), node.Now()
-		var oldest time.Duration
-		for _, account := range node.Store.OutboxAccounts() {
-			if p == nil || p.Accounts[account] == nil {
-				continue
-			}
-			// Store.Figures reads the same entries in each scrape, and logs an error.
-			if first, _ := node.Store.Outbox(account, 0, 1); len(first) > 0 {
-				oldest = max(oldest, now.Sub(store.FromMillis(first[0].QueuedAt)))
-			}
-		}
-		return oldest.Seconds()
-	})
-}

@@ -117,6 +117,7 @@ func (s *Store) commit() error {
 	for _, f := range t.finals {
 		s.finals.observe(f)
 	}
+	t.reportHandsetTimes()
 	t.finalReporter.report()
 	t.view.meta = t.meta
 	s.publish(&t.view)

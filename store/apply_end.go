@@ -80,6 +80,7 @@ func (t *txn) final(n Number, was *Status, e end) {
 	}
 	t.steps.ended(n, raw, &next, &e)
 	t.finalReporter.add(n, raw, &next, &e)
+	t.timeHandset(n, raw, &next, &e)
 	if single && v.digest != nil && (next.Refused || e.failed()) {
 		t.forget(n, &v, was.AcceptedAt) // The message was not delivered, so a resubmission must not count as a duplicate.
 	}

@@ -115,7 +115,8 @@
 // ReportFinals passes the last step of each message to the message log. It does so only on the
 // leader, and after the commit (final_messages.go).
 //
-// ReadAccepted and ObservePhones show the traffic of selected accounts (traffic.go).
+// ReadAccepted and ObservePhones show the traffic of selected accounts (traffic.go). The
+// observer can also receive the time of each delivery (handset.go).
 //
 // # Other data
 //

@@ -64,6 +64,8 @@ type txn struct {
 	observed bool         // whether this node was leader at the current entry (see ObserveFinals)
 	finals   []FinalCount // counts of finished messages, reported after the commit
 
+	handsetTimes []handsetTime // reported after the commit
+
 	steps *stepRecorder // nil if ReportSteps was not called
 }
 

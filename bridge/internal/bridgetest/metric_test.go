@@ -2,8 +2,8 @@ package bridgetest
 
 import "github.com/prometheus/client_golang/prometheus"
 
-// metric reads a counter or gauge. It adds up all series that have the given labels. Each label
-// has the form "name=value".
+// metric reads a counter, a gauge or a histogram's count. It adds up all series that have the given
+// labels. Each label has the form "name=value".
 func (r *rig) metric(name string, labels ...string) (value float64) {
 	families, err := r.cfg.Registerer.(prometheus.Gatherer).Gather()
 	if err != nil {
@@ -23,7 +23,7 @@ func (r *rig) metric(name string, labels ...string) (value float64) {
 				all = all && has[label]
 			}
 			if all {
-				value += m.GetCounter().GetValue() + m.GetGauge().GetValue()
+				value += m.GetCounter().GetValue() + m.GetGauge().GetValue() + float64(m.GetHistogram().GetSampleCount())
 			}
 		}
 	}

@@ -16,8 +16,8 @@ func TestIdleMetricsKeyStartsSeriesAtZero(t *testing.T) {
 	reg := prometheus.NewRegistry()
 	inRig(t, func(t *testing.T, r *rig) {
 		r.bind("any", smpp.Transmitter).accepted("hello")
-		if strings.Contains(metricsPage(t, reg), `account="otp"`) {
-			t.Error("the metrics include an idle account although idle_metrics is off")
+		if strings.Contains(metricsPage(t, reg), `_total{account="otp"`) {
+			t.Error("an idle account has a counter although idle_metrics is off")
 		}
 		r.putPolicy("idle_metrics: true" + promisePolicy)
 		pass(time.Second)

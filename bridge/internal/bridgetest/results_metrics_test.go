@@ -58,6 +58,8 @@ func TestResultsCountOnceInACluster(t *testing.T) {
 			"template_results_total template=SMS_2 state=delivered":        2,
 			"template_results_total template=SMS_2 state=failed error=001": 1,
 			"template_results_total template=other":                        1,
+
+			"handset_seconds": 2, "handset_seconds class=notice route=main": 2,
 		} {
 			got, words := 0.0, strings.Fields(series)
 			for _, m := range f.members {

@@ -4,6 +4,7 @@ import (
 	"hash/maphash"
 	"math/rand/v2"
 
+	"smppbridge/bridge/internal/handset"
 	"smppbridge/configs"
 	"smppbridge/store"
 )
@@ -50,13 +51,14 @@ func (c *Counts) UsePolicy(p *configs.Policy) {
 	c.policy.Store(facts)
 }
 
-// ObserveBeside makes the node's store pass its results to both c and other. A store has room for
-// only one observer, and finds the methods of c in it.
-func (c *Counts) ObserveBeside(other store.PhoneObserver) {
+// ObserveBeside makes the node's store pass its results to c, other and times. A store has room for
+// only one observer, and finds the methods of c and times in it.
+func (c *Counts) ObserveBeside(other store.PhoneObserver, times *handset.Times) {
 	store.ObservePhones(c.node.Store, struct {
 		*Counts
 		store.PhoneObserver
-	}{c, other})
+		*handset.Times
+	}{c, other, times})
 }
 
 // ObservePast starts the counts of results anew. The store's fullObserver describes the parameters.

@@ -10,12 +10,12 @@ import (
 	"smppbridge/smpp"
 )
 
-// /metrics must stay small with 5,000 ESME accounts. Of these, 200 send messages. The idle
-// accounts must have no time series. The test uses budgets, two templates and refused submits,
-// so that many different metrics appear.
+// /metrics must stay small with 5,000 ESME accounts. Of these, 200 send messages. An idle
+// account must have only one time series, for its binds. The test uses budgets, two templates and
+// refused submits, so that many different metrics appear.
 func TestScrapeOfManyAccountsIsSmall(t *testing.T) {
 	InFakeTime(t, func(t *testing.T) {
-		accounts, active, limit := 5000, 200, 10_000
+		accounts, active, limit := 5000, 200, 11_000
 		if testing.Short() {
 			accounts, active, limit = 1000, 20, 2500
 		}
@@ -42,8 +42,6 @@ func TestScrapeOfManyAccountsIsSmall(t *testing.T) {
 		if series >= limit {
 			t.Errorf("series = %d, want fewer than %d", series, limit)
 		}
-		if strings.Contains(page, fmt.Sprintf(`account="a%d"`, active)) {
-			t.Error("an idle account has a time series in /metrics")
-		}
+		Want(t, "series of an idle account", strings.Count(page, fmt.Sprintf(`account="a%d"`, active)), 1)
 	})
 }
