@@ -5,11 +5,11 @@
 # make race    runs the race detector on the packages of a message's way; LONG=1 runs it on everything
 #              EXCEPT=./store leaves out that package
 # make check   runs the linters and "make race"; use it before a commit
-# make manual  writes the generated parts of the manual, and configs/alerts.yml
+# make manual  writes the generated parts of the manual, configs/alerts.yml and configs/dashboard.json
 # make simulate SEEDS=200  runs three nodes under seeded faults, in fake time; FROM=N starts at that seed
 # make cluster-test  injects faults into three real nodes (root; see cmd/clustertest)
 # make setup-test  tests "smppctl cluster add" in network namespaces, and the image with podman (root)
-# make monitoring-test  tests the alerts with Prometheus, Alertmanager and real nodes
+# make monitoring-test  tests the alerts, the dashboard's queries and HAProxy with real nodes
 # make console-test  tests the web console in Chromium; it needs npm and a Chinese font
 # make browser-check  checks scripts and styles against Chromium 69 and Firefox 68; console-test includes it
 # make interop runs third-party ESMEs against a node; INTEROPFLAGS=--install installs them (Debian, root)
@@ -187,7 +187,7 @@ run: build
 
 # Rewrites the manual's lists of keys, errs and refusals.
 manual: go-version
-	$(GOTEST) ./cmd/manual -run TestGenerated -update
+	$(GOTEST) ./cmd/manual ./cmd/internal/dashboard -run TestGenerated -update
 
 # The whole quick run compiles for longer than it tests. Without inlining (-l), compiling is about 30% cheaper.
 # The engine and its libraries keep their flags: their tests would lose that time again.

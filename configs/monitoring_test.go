@@ -91,22 +91,32 @@ func runbookSections(t *testing.T) map[string]string {
 	return sections
 }
 
+type dashboardPanel struct {
+	ID      int
+	Type    string
+	Title   string
+	GridPos struct{ X, Y, W, H int }
+	Targets []struct{ RefID, Expr string }
+	Panels  []dashboardPanel // of a collapsed row
+}
+
 func TestDashboard(t *testing.T) {
 	var d struct {
-		Title  string
-		Panels []struct {
-			ID      int
-			Type    string
-			Title   string
-			GridPos struct{ X, Y, W, H int }
-			Targets []struct{ RefID, Expr string }
-		}
+		UID    string
+		Panels []dashboardPanel
 	}
 	if err := json.Unmarshal(read(t, "dashboard.json"), &d); err != nil {
 		t.Fatal(err)
 	}
+	if d.UID != "smppbridge" {
+		t.Errorf("uid = %q, want smppbridge, which links and imports depend on", d.UID)
+	}
+	panels := d.Panels
+	for _, row := range d.Panels {
+		panels = append(panels, row.Panels...)
+	}
 	ids, graphs := map[int]bool{}, 0
-	for _, p := range d.Panels {
+	for _, p := range panels {
 		if ids[p.ID] || p.Title == "" || p.GridPos.X+p.GridPos.W > 24 {
 			t.Errorf("panel %d %q has a duplicate id, lacks a title, or extends beyond the dashboard's width", p.ID, p.Title)
 		}
@@ -131,6 +141,8 @@ var (
 	quoted     = regexp.MustCompile(`"(?:[^"\\]|\\.)*"`)
 	metricName = regexp.MustCompile(`\bsmppbridge_\w+`)
 	histogram  = regexp.MustCompile(`_(bucket|sum|count)$`)
+	// ofPrometheus matches the series that Prometheus itself writes.
+	ofPrometheus = regexp.MustCompile(`\b(up|ALERTS)\{`)
 )
 
 // metricLists names two files. One file contains the metrics that a node always exports. The
@@ -146,7 +158,7 @@ func checkExpr(t *testing.T, where, expr string) {
 	}
 	expr = quoted.ReplaceAllString(expr, `""`)
 	names := metricName.FindAllString(expr, -1)
-	if len(names) == 0 && !strings.HasPrefix(expr, "up{") {
+	if len(names) == 0 && !ofPrometheus.MatchString(expr) {
 		t.Errorf("%s uses no smppbridge metric: %s", where, expr)
 	}
 	for _, name := range names {
