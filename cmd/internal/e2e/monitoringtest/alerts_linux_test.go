@@ -43,16 +43,20 @@ func (s *site) install(name string, pairs ...string) (path string) {
 	return s.write(name, strings.NewReplacer(pairs...).Replace(text))
 }
 
-// startMonitoring starts Prometheus and then Alertmanager. Until its first scrape, Prometheus
-// reports that the cluster has no leader. Alertmanager starts later so that it does not send
-// this false alert.
-func (s *site) startMonitoring() {
+func (s *site) startPrometheus() {
 	// A Raft election still runs at normal speed and must not trigger an alert. So lengthen the
 	// alert delays that speedup reduces to 2 s.
 	s.install("alerts.yml", "for: 2000ms", "for: 15s")
 	nodes := s.addr(adminPort) + ", " + s.addr(adminPort+1) + ", " + s.addr(adminPort+2)
 	s.start("prometheus", "--web.listen-address", s.addr(prometheusPort), "--storage.tsdb.path=prometheus", "--rules.alert.resend-delay=4s",
 		"--config.file", s.install("prometheus.yml", "127.0.0.1:9775", nodes, "127.0.0.1:9093", s.addr(alertmanagerPort)))
+}
+
+// startMonitoring starts Prometheus and then Alertmanager. Until its first scrape, Prometheus
+// reports that the cluster has no leader. Alertmanager starts later so that it does not send
+// this false alert.
+func (s *site) startMonitoring() {
+	s.startPrometheus()
 	s.await("scrapes of three working nodes", func() bool {
 		return s.holds(`sum(up) == 3 and sum(rate(smppbridge_bridge_results_total{state="delivered"}[1m])) > 0 unless on () ALERTS{cause!=""}`)
 	})
@@ -123,7 +127,7 @@ func (s *site) awaitResolved(alert string) {
 // link works.
 func (s *site) wantOneNotification(alert, detail string) {
 	s.t.Helper()
-	s.checkQueries()
+	s.checkRules()
 	list := s.notifications("firing")
 	if len(list) != 1 {
 		s.t.Fatalf("notifications = %q, want only %s", list, alert)

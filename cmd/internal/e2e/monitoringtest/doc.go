@@ -2,5 +2,6 @@
 // Prometheus, Alertmanager and real nodes. Run "make monitoring-test", which isolates the tests
 // in Linux namespaces (network, mount and PID). The tests are skipped without the flag -bin.
 //
-// It also sends SMS by the recipes, which it reads from cmd/manual/en/recipes.md.
+// It also sends SMS by the recipes, which it reads from cmd/manual/en/recipes.md, and runs
+// HAProxy with the configuration in cmd/manual/en/cluster.md.
 package monitoringtest

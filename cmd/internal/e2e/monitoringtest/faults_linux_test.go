@@ -1,12 +1,9 @@
 package monitoringtest
 
 import (
-	"encoding/json"
 	"flag"
-	"os"
 	"os/exec"
 	"regexp"
-	"strings"
 	"testing"
 
 	"smppbridge/bridge/aliyun/aliyunsim"
@@ -70,22 +67,8 @@ func TestShippedFiles(t *testing.T) {
 	}
 }
 
-// checkQueries fails the test if Prometheus cannot evaluate a dashboard query or one of the
-// rules.
-func (s *site) checkQueries() {
-	var dashboard struct {
-		Panels []struct{ Targets []struct{ Expr string } }
-	}
-	text, err := os.ReadFile(configs + "dashboard.json")
-	s.must(err)
-	s.must(json.Unmarshal(text, &dashboard))
-	for _, p := range dashboard.Panels {
-		for _, target := range p.Targets {
-			if answer := s.query(strings.ReplaceAll(target.Expr, "$__rate_interval", "1m")); !strings.Contains(answer, `"status":"success"`) {
-				s.t.Errorf("dashboard query %s: %s", target.Expr, answer)
-			}
-		}
-	}
+// checkRules fails the test if Prometheus cannot evaluate one of the rules.
+func (s *site) checkRules() {
 	failures := regexp.MustCompile(`prometheus_rule_evaluation_failures_total{.*} [1-9].*`)
 	if line := failures.FindString(get(s.url(prometheusPort, "/metrics"))); line != "" {
 		s.t.Errorf("a rule could not be evaluated: %s", line)

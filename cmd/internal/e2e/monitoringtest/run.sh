@@ -2,8 +2,9 @@
 # Runs a test binary in new namespaces. Its network has only the loopback device, and its mounts
 # and child processes end with it. With OPTIONAL=1, a machine without namespaces is no error.
 set -eu
-for program in prometheus promtool prometheus-alertmanager amtool zabbix_js node ip; do
-	command -v $program >/dev/null || { echo "$program is missing: apt-get install prometheus prometheus-alertmanager zabbix-server-pgsql npm iproute2"; exit 1; }
+PATH=$PATH:/usr/sbin
+for program in prometheus promtool prometheus-alertmanager amtool haproxy zabbix_js node ip; do
+	command -v $program >/dev/null || { echo "$program is missing: apt-get install prometheus prometheus-alertmanager haproxy zabbix-server-pgsql npm iproute2"; exit 1; }
 done
 isolate='unshare --map-root-user --net --mount --pid --kill-child'
 if ! $isolate true; then

@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"sync"
 	"testing"
@@ -38,12 +39,14 @@ const (
 	prometheusPort
 	alertmanagerPort
 	sendPort // the HTTP API of the nodes
+	haproxyPort
+	haproxyStatsPort
 )
 
 const nodeConfig = `node_id: n%d
 data_dir: %s/data
 http: {listen: "%s"}
-smpp: {listen: "%s"}
+smpp: {listen: "%s", proxy: {from: [%s]}}
 cluster: {listen: "%s", bootstrap: %t}
 callback: {listen: "%s", secret: "` + secret + `"}
 api: {listen: "%s"}
@@ -67,7 +70,9 @@ type site struct {
 	dir       string
 	firstPort int
 	policy    string // with the placeholders ENDPOINT and HASH
+	proxy     string // the value of smpp.proxy.from
 	sim       *aliyunsim.Server
+	nodes     [3]*os.Process
 
 	mu       sync.Mutex
 	messages []string // alerts posted to the simulated WeCom chat (guarded by mu)
@@ -78,9 +83,17 @@ type site struct {
 func startSite(t *testing.T, firstPort int) *site {
 	needPrograms(t)
 	s := &site{t: t, dir: t.TempDir(), firstPort: firstPort, policy: policy}
+	s.startCluster(aliyunsim.DevConfig())
+	s.start(*bin+"/smppload", "--addr", s.addr(smppPort+1), "--password", secret, "--binds=1", "--rate=5", "--duration=0", "--reconnect")
+	s.startMonitoring()
+	return s
+}
+
+// startCluster starts the API and three nodes. Node 0 is the first leader, and node 1 gets the reports.
+func (s *site) startCluster(cloud aliyunsim.Config) {
 	// Mount a tmpfs, because a slow disk would trigger unwanted alerts.
 	s.mount(s.dir)
-	s.startAPI(aliyunsim.DevConfig())
+	s.startAPI(cloud)
 	for i := range 3 {
 		s.mount(s.disk(i))
 		s.startNode(i)
@@ -92,9 +105,6 @@ func startSite(t *testing.T, firstPort int) *site {
 		})
 	}
 	s.sim.SetReportURL(s.url(callbackPort+1, "/callback/"+secret+"/smsreport"))
-	s.start(*bin+"/smppload", "--addr", s.addr(smppPort+1), "--password", secret, "--binds=1", "--rate=5", "--duration=0", "--reconnect")
-	s.startMonitoring()
-	return s
 }
 
 func (s *site) startAPI(cfg aliyunsim.Config) {
@@ -115,14 +125,14 @@ func (s *site) startNode(i int) {
 		s.must(err)
 		policyFile = s.write("policy.yaml", strings.NewReplacer("ENDPOINT", s.addr(apiPort), "HASH", `"`+hash+`"`).Replace(s.policy))
 	}
-	config := fmt.Sprintf(nodeConfig, i, s.disk(i), s.addr(adminPort+i), s.addr(smppPort+i), s.addr(clusterPort+i), i == 0,
+	config := fmt.Sprintf(nodeConfig, i, s.disk(i), s.addr(adminPort+i), s.addr(smppPort+i), s.proxy, s.addr(clusterPort+i), i == 0,
 		s.addr(callbackPort+i), s.addr(sendPort+i), policyFile, s.write(fmt.Sprint("key", i), "sim-key\nsim-secret\n"))
-	s.start(*bin+"/smppbridged", "run", "--config", s.write(fmt.Sprint("node", i, ".yaml"), config))
+	s.nodes[i] = s.start(*bin+"/smppbridged", "run", "--config", s.write(fmt.Sprint("node", i, ".yaml"), config))
 }
 
 // start runs a program until the test ends. If the test fails, start logs the last 1,000 bytes
 // of the program's output.
-func (s *site) start(program string, args ...string) {
+func (s *site) start(program string, args ...string) *os.Process {
 	var out strings.Builder
 	cmd := exec.CommandContext(s.t.Context(), program, args...)
 	cmd.Dir, cmd.Stdout, cmd.Stderr = s.dir, &out, &out
@@ -132,6 +142,7 @@ func (s *site) start(program string, args ...string) {
 			s.t.Logf("%s: %v\n%s", cmd, err, out.String()[max(0, out.Len()-1000):])
 		}
 	})
+	return cmd.Process
 }
 
 func (s *site) mount(dir string) {
@@ -161,6 +172,20 @@ func (s *site) write(name, text string) (path string) {
 	path = filepath.Join(s.dir, name)
 	s.must(os.WriteFile(path, []byte(text), 0o600))
 	return path
+}
+
+// manual returns the first group of each match of the pattern in an English page.
+func (s *site) manual(page, pattern string) (found []string) {
+	s.t.Helper()
+	text, err := os.ReadFile("../../../manual/en/" + page)
+	s.must(err)
+	for _, match := range regexp.MustCompile(pattern).FindAllStringSubmatch(string(text), -1) {
+		found = append(found, match[1])
+	}
+	if len(found) == 0 {
+		s.t.Fatalf("%s has no match for %q", page, pattern)
+	}
+	return found
 }
 
 func (s *site) must(err error) {
