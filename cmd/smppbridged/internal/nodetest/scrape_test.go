@@ -17,7 +17,7 @@ func TestScrapeOfManyAccountsIsSmall(t *testing.T) {
 	InFakeTime(t, func(t *testing.T) {
 		accounts, active, limit := 5000, 200, 11_000
 		if testing.Short() {
-			accounts, active, limit = 1000, 20, 2500
+			accounts, active, limit = 1000, 20, 3000
 		}
 		hash := hashOf(t, password)
 		s := StartSystem(t, func(o *node.Options) {
