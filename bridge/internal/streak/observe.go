@@ -26,6 +26,7 @@ const (
 type result struct {
 	fate        fate
 	sentAt      int64 // the last call, or the ending if there was none
+	firstSentAt int64 // like sentAt, for the loss that this one repeats, or else for this one
 	endedAt     int64
 	phone, text Hash
 	prefix      string

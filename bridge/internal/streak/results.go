@@ -26,6 +26,7 @@ type results struct {
 	lastDelivered int64
 	lastLost      int64
 	phones        []result // the last result of each of the latest phones, oldest first
+	firstLosses   firstLosses
 
 	failures minutes
 	losses   minutes // failures and expiries
@@ -46,6 +47,15 @@ type proof struct {
 }
 
 func (a *account) addResult(r result) {
+	if r.fate != delivered {
+		var isRepeat bool
+		r.firstSentAt, isRepeat = a.firstLosses.add(r)
+		// A repeat shows an outage only if nothing has got through since the first try.
+		showsNothingNew := r.fate == recipientError || a.lastDelivered >= r.firstSentAt
+		if isRepeat && showsNothingNew {
+			return
+		}
+	}
 	if r.fate == delivered || r.fate == recipientError {
 		a.addPhone(r)
 		a.failures.addOther(r)
@@ -68,21 +78,25 @@ func (a *account) addResult(r result) {
 	}
 }
 
-// endRow drops the losses that were sent before a delivered message.
+// endRow drops the losses that were sent before a delivered message, and their repeats.
 func (a *account) endRow(r result) {
 	a.lastDelivered = max(a.lastDelivered, r.sentAt)
-	a.row = slices.DeleteFunc(a.row, func(loss result) bool { return loss.sentAt <= r.sentAt })
+	a.row = slices.DeleteFunc(a.row, func(loss result) bool { return loss.firstSentAt <= r.sentAt })
 }
 
 func (a *account) addDelivery(r result) {
 	a.endRow(r)
+	a.firstLosses.forget(r.phone)
 	a.messages.add(false, 0, latestMessages)
 	if r.sentAt > a.lastLost {
-		a.lastSuccess[lost], a.losses.provenAt = r.endedAt, r.sentAt
+		a.lastSuccess[lost] = r.endedAt
+		a.losses.provenAt = r.sentAt
 	}
 	if a.proof.add(r) {
-		a.lastSuccess[newMessage], a.failures.provenAt = r.endedAt, r.sentAt
-		a.lastSuccess[message], a.messages.failed = r.endedAt, nil
+		a.lastSuccess[newMessage] = r.endedAt
+		a.failures.provenAt = r.sentAt
+		a.lastSuccess[message] = r.endedAt
+		a.messages.failed = nil
 	}
 }
 
@@ -154,7 +168,22 @@ func (a *account) addToRow(r result) {
 		a.row = slices.Delete(a.row, first, first+1)
 	}
 	a.row = append(a.row[max(len(a.row)+1-latestMessages, 0):], r)
-	a.lastFailure[messageRow], a.lastFailure[lostRow] = r.endedAt, r.endedAt
+	a.lastFailure[messageRow] = r.endedAt
+	a.lastFailure[lostRow] = r.endedAt
+	if r.isFailure() {
+		a.lastFailure[rowPhones] = r.endedAt
+	}
+}
+
+// phonesInRow counts the different phones of the row's failures.
+func (r *results) phonesInRow() int {
+	var phones []Hash
+	for _, loss := range r.row {
+		if loss.isFailure() && !slices.Contains(phones, loss.phone) {
+			phones = append(phones, loss.phone)
+		}
+	}
+	return len(phones)
 }
 
 // keepPhone keeps the phones that were called last. It returns false if the phone has a later result.
@@ -198,12 +227,14 @@ func (r *results) failedPhones() (n int) {
 
 // countResults returns the counts of the kinds that are about final states.
 func (r *results) countResults(now int64) (counts [kinds]int) {
-	counts[message], counts[newMessage] = len(r.messages.failed), r.failures.judge(now)
+	counts[message] = len(r.messages.failed)
+	counts[newMessage] = r.failures.judge(now)
+	counts[rowPhones] = r.phonesInRow()
 	counts[phone] = r.failedPhones()
 	if phones := r.losses.judge(now); phones > counts[newMessage] {
 		counts[lost] = phones
 	}
-	if slices.ContainsFunc(r.row, result.isFailure) {
+	if counts[rowPhones] > 0 {
 		counts[messageRow] = len(r.row)
 	} else {
 		counts[lostRow] = len(r.row)

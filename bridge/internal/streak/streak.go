@@ -6,6 +6,7 @@
 //	submits.go   counts refused messages
 //	observe.go   decides what a final state means
 //	results.go   counts lost messages and phones, and proves a recovery
+//	retries.go   recognises a lost text that is submitted again
 //	minutes.go   sums the results by the minutes of their calls
 //	templates.go holds the last result of each template
 //	routes.go    counts failed calls
@@ -46,6 +47,7 @@ const (
 	messageRow             // losses since the last delivery, if one is a failure
 	lost                   // like newMessage, if expiries add to it; one delivery is a success
 	lostRow                // losses since the last delivery, if none is a failure
+	rowPhones              // different phones of the failures since the last delivery
 	send                   // has only successes: the calls that the provider accepts
 	phone                  // recipients' own errors among the latest phones
 	text                   // refused texts among the latest submits
@@ -55,7 +57,7 @@ const (
 
 var kindNames = [kinds]string{
 	"submit", "login", "any_login", "new_address", "new_submit", "overload", "window",
-	"message", "new_message", "message_row", "lost", "lost_row", "send", "phone", "text", "long_text",
+	"message", "new_message", "message_row", "lost", "lost_row", "row_phones", "send", "phone", "text", "long_text",
 }
 
 const (
@@ -124,7 +126,8 @@ func In(reg prometheus.Registerer, node *state.Node) *Counts {
 			"new_submit omits the messages that were first refused before that success. "+
 			"new_message has the failed phones of one minute's calls, widened backwards to 100 results, if they are over 5%, for 5 minutes after a failure. "+
 			"lost is the same, if expiries in the bridge add to it. message_row has the lost messages that were sent after the last delivered one; "+
-			"lost_row replaces it if all are such expiries or recipients' errors. "+
+			"lost_row replaces it if all are such expiries or recipients' errors. row_phones has the different phones of that row's other losses. "+
+			"A loss that repeats a phone and text counts only if it is no recipient's error, and nothing sent since the first was delivered. "+
 			"overload is like new_submit, for ESME_RMSGQFUL and ESME_RSYSERR, and window for the account's window, after a minute without an accepted submit. "+
 			"Absent after a day without a failure, overload and window after 10 minutes."),
 		lastFailure: desc("last_failure_timestamp_seconds", "Time of the latest of the recent failures."),

@@ -47,6 +47,9 @@ var messageAlerts = []*Alert{{
 	}, {
 		Variant: "lost_row",
 		Value:   recentFailures("lost_row"), AtLeast: 10, Streak: streakOf("lost"), Extent: nearlyAll,
+	}, {
+		Variant: "row_phones",
+		Value:   recentFailures("row_phones"), AtLeast: 5, Streak: streakOf("new_message"), Extent: nearlyAll,
 	}},
 	Prometheus: Rule{
 		Note: `
@@ -59,6 +62,7 @@ var messageAlerts = []*Alert{{
 			or max by (account) (smppbridge_bridge_recent_failures{kind="phone"}) >= 10
 			or max by (account) (smppbridge_bridge_recent_failures{kind="lost"}) >= 10
 			or max by (account) (smppbridge_bridge_recent_failures{kind="lost_row"}) >= 10
+			or max by (account) (smppbridge_bridge_recent_failures{kind="row_phones"}) >= 5
 			or max by (account) (ALERTS{alertname="SmppbridgeMessagesFail",alertstate="firing"})
 			  and on (account) smppbridge:open_failure{kind=~"new_message|phone|lost"}`,
 		Summary: "Many messages of {{ $labels.account }} fail.",

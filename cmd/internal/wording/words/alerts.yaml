@@ -70,6 +70,7 @@ problem.MessagesFail: ["{object}: {percent}% of the messages fail, not counting 
 problem.MessagesFail.latest: ["{object}: messages to {count} phones failed, over 5% of those sent at that time", "{object}：发往 {count} 个号码的短信失败，超过同期发送量的 5%"]
 problem.MessagesFail.lost: ["{object}: messages to {count} phones expired before they were sent, or failed", "{object}：发往 {count} 个号码的短信在发出前过期或发送失败"]
 problem.MessagesFail.row: ["{object}: at least {count} messages in a row failed", "{object}：已连续至少 {count} 条短信失败"]
+problem.MessagesFail.row_phones: ["{object}: messages to at least {count} phones in a row failed", "{object}：已连续有至少 {count} 个号码的短信失败"]
 problem.MessagesFail.lost_row: ["{object}: at least {count} messages in a row expired, or their phones could not take them", "{object}：已连续至少 {count} 条短信过期，或因接收方的原因未能送达"]
 problem.MessagesFail.phones: ["{object}: nearly all of the latest phones are reported as unreachable, invalid or blocked", "{object}：最近发送的号码几乎全部因关机、空号或被拦截等原因失败"]
 problem.ResultsUnknown: ["{object}: {percent}% of the messages have an unknown result", "{object}：{percent}% 的短信结果未知"]

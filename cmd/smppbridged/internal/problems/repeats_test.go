@@ -19,7 +19,7 @@ var toldAtTheFirst = strings.Fields(`NodeDown NoLeader LinkMissing OutOfTouch St
 // countsOnce reports whether a gauge of package streak leaves out the repeats among successes.
 func countsOnce(m alerts.Measure) bool {
 	if m.Metric == "bridge_recent_failures" {
-		return slices.Contains(strings.Fields("new_submit overload text long_text new_message message_row phone lost lost_row window"), m.Filters[0].Pattern)
+		return slices.Contains(strings.Fields("new_submit overload text long_text new_message message_row phone lost lost_row row_phones window"), m.Filters[0].Pattern)
 	}
 	return m.Metric == "bridge_route_failed_calls" || m.Metric == "bridge_unreported_phones"
 }
