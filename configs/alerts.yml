@@ -271,20 +271,13 @@ groups:
 
       - alert: SmppbridgeTextsUnmatched
         expr: >-
-          sum by (account) (rate(smppbridge_bridge_unmatched_total[15m]))
+          sum by (account) (rate(smppbridge_bridge_refused_texts_total[15m]))
           / sum by (account) (rate(smppbridge_bridge_submits_total[15m])) > 0.05
         for: 15m
         labels: {severity: warn}
         annotations:
           summary: '{{ $value | humanizePercentage }} of the submits of {{ $labels.account }} match no template, or have wrong values for it.'
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#texts-unmatched'
-
-      - alert: SmppbridgeTextsKept
-        expr: min by (account) (smppbridge_bridge_kept_texts_deletion_timestamp_seconds > 0)
-        labels: {severity: warn}
-        annotations:
-          summary: '{{ $labels.account }} has kept texts that are not sent. The first is lost at {{ $value | humanizeTimestamp }}.'
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#texts-kept'
 
       # The time of an account's last failure, for a day or until a success. It outlasts a node's restart.
       - record: smppbridge:open_failure
@@ -318,6 +311,35 @@ groups:
         annotations:
           summary: Many messages of {{ $labels.account }} are refused.
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#account-refused'
+
+      - alert: SmppbridgeTextsKept
+        # The second term names lost texts for a day, also after a node's restart.
+        expr: >-
+          min by (account) (smppbridge_bridge_kept_texts_deletion_timestamp_seconds > 0)
+          or label_replace(sum by (account) (max by (account, tried) (max_over_time(smppbridge_bridge_kept_texts_lost[1d])))
+            and max by (account) (max_over_time(smppbridge_bridge_kept_texts_loss_timestamp_seconds[1d])) > time() - 86400,
+            "texts", "lost", "", "")
+        labels: {severity: warn}
+        annotations:
+          summary: >-
+            {{ $labels.account }} has kept texts that are not sent.
+            {{ if $labels.texts }}At least {{ $value }} are lost.{{ else }}The first is lost at {{ $value | humanizeTimestamp }}.{{ end }}
+          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#texts-kept'
+
+      - alert: SmppbridgeTextsUnsent
+        # Texts whose copies have failed raise only SmppbridgeTextsKept.
+        expr: >-
+          max by (account) (smppbridge_bridge_kept_texts_untried) >= 10
+          or label_replace(max by (account) (max_over_time(smppbridge_bridge_kept_texts_lost{tried="no"}[1d])) >= 10
+            and max by (account) (max_over_time(smppbridge_bridge_kept_texts_loss_timestamp_seconds{tried="no"}[1d])) > time() - 86400,
+            "texts", "lost", "", "")
+        for: 2m
+        labels: {severity: page}
+        annotations:
+          summary: >-
+            {{ $value }} kept texts of {{ $labels.account }}
+            {{ if $labels.texts }}have expired unsent.{{ else }}wait, and nobody has sent them.{{ end }}
+          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#texts-unsent'
 
       - alert: SmppbridgeLoginsFail
         expr: >-
@@ -494,6 +516,7 @@ groups:
           or max by (account) (smppbridge_bridge_recent_failures{kind="phone"}) >= 10
           or max by (account) (smppbridge_bridge_recent_failures{kind="lost"}) >= 10
           or max by (account) (smppbridge_bridge_recent_failures{kind="lost_row"}) >= 10
+          or max by (account) (smppbridge_bridge_recent_failures{kind="row_phones"}) >= 5
           or max by (account) (ALERTS{alertname="SmppbridgeMessagesFail",alertstate="firing"})
             and on (account) smppbridge:open_failure{kind=~"new_message|phone|lost"}
         for: 2m

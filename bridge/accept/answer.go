@@ -87,8 +87,8 @@ func (q *batcher) answerOne(s *submission, item store.AcceptItem, now time.Time)
 			return
 		}
 		if s.keeps(s.caps) {
-			q.acceptor.policy.ReportRefusedText(s.account.SystemID, s.unmatched)
-			q.acceptor.countKept(s, s.to(s.message.Phone))
+			q.acceptor.reportKept(s)
+			q.acceptor.countKept(s)
 		} else {
 			q.acceptor.metrics.accepted(s.account.SystemID, s.to(s.message.Phone), now.Sub(s.at))
 		}

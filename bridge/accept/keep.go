@@ -1,10 +1,10 @@
 package accept
 
 import (
+	"errors"
 	"slices"
 
 	"smppbridge/bridge/internal/kept"
-	"smppbridge/bridge/internal/streak"
 	"smppbridge/smpp"
 )
 
@@ -35,9 +35,22 @@ func (s *submission) keepsResult(i int) bool {
 	return s.unmatched != nil && slices.ContainsFunc(s.direct.messages, func(m directMessage) bool { return m.result == i && s.keeps(m.caps) })
 }
 
-// countKept counts a kept text. Its client gets ESME_ROK, but for the problems it is a refused text.
-func (a *Acceptor) countKept(s *submission, msg streak.Message) {
-	account := s.account.SystemID
-	a.metrics.submits.WithLabelValues(account, smpp.StatusOK.String()).Inc()
-	a.metrics.streaks.RefusedSubmit(account, msg, streak.Unmatched, a.node.Now())
+// countKept counts a kept text. Its client gets ESME_ROK, but it neither begins nor ends a streak of
+// refusals. Package keptlist has the figures of its alerts.
+func (a *Acceptor) countKept(s *submission) {
+	a.metrics.submits.WithLabelValues(s.account.SystemID, smpp.StatusOK.String()).Inc()
+}
+
+// reportKept reports the unmatched text of s, which is kept for at least one phone.
+func (a *Acceptor) reportKept(s *submission) {
+	a.policy.ReportRefusedText(s.account.SystemID, &kept.Offer{Refusal: s.unmatched})
+}
+
+// countDeclinedOffer counts the text of a list if it is refused although the policy has offered to keep
+// it. The policy has reported it as kept.
+func (a *Acceptor) countDeclinedOffer(s *submission) {
+	isDeclined := func(r Result) bool { return kept.IsOffer(r.Err) || r.Err != nil && errors.Is(r.Err, s.unmatched) }
+	if slices.ContainsFunc(s.direct.results, isDeclined) {
+		a.metrics.refusedTexts.WithLabelValues(s.account.SystemID).Inc()
+	}
 }

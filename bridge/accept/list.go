@@ -66,11 +66,12 @@ func (a *Acceptor) submitList(ctx context.Context, c Client, d policy.Draft, to 
 		case r.Err != nil:
 			a.refuseDirect(c, to[i], text, r.Err)
 		case sub.keepsResult(i): // The policy has reported the text.
-			a.countKept(sub, streak.Message{Phone: a.phoneOf(c.Account, 0, to[i]), Text: text})
+			a.countKept(sub)
 		default:
 			a.countAccepted(sub, streak.Message{Phone: a.phoneOf(c.Account, 0, to[i]), Text: text}, *r)
 		}
 	}
+	a.countDeclinedOffer(sub)
 	return sub.direct.results, nil
 }
 

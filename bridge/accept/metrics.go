@@ -8,6 +8,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promauto"
 
+	"smppbridge/bridge/internal/kept"
 	"smppbridge/bridge/internal/streak"
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/refusal"
@@ -26,6 +27,8 @@ type acceptMetrics struct {
 	streaks    *streak.Counts
 	unsettled  prometheus.Counter
 	latency    prometheus.Histogram
+
+	refusedTexts *prometheus.CounterVec // shared with package policy
 
 	mu sync.RWMutex
 	ok map[string]prometheus.Counter // each account's ESME_ROK counter, guarded by mu
@@ -46,7 +49,8 @@ func newAcceptMetrics(reg prometheus.Registerer, node *state.Node) *acceptMetric
 		throttled: f.NewCounterVec(prometheus.CounterOpts{
 			Name: "smppbridge_bridge_throttled_submits_total",
 			Help: "Submits refused by a rate, quota, budget or cap, by account. A pause has the same status, but does not count."}, []string{"account"}),
-		streaks: streak.In(reg, node),
+		streaks:      streak.In(reg, node),
+		refusedTexts: kept.RefusedCounter(reg),
 		unsettled: f.NewCounter(prometheus.CounterOpts{
 			Name: "smppbridge_bridge_unsettled_total",
 			Help: "Submits whose session was closed without a response because the outcome of the commit was unknown."}),

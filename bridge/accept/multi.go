@@ -140,13 +140,13 @@ func (a *Acceptor) answerMulti(sub *submission, items []store.AcceptItem, now ti
 		return
 	}
 	var id, repeated store.Number
-	var unmatched error // the refusal of a kept text
+	var isKept bool
 	for i, item := range items {
 		switch item.Code {
 		case store.AcceptOK:
 			if sub.keeps(sub.multi.caps[i]) {
-				unmatched = sub.unmatched
-				a.countKept(sub, sub.to(sub.multi.messages[i].Phone))
+				isKept = true
+				a.countKept(sub)
 			} else {
 				a.metrics.accepted(sub.account.SystemID, sub.to(sub.multi.messages[i].Phone), now.Sub(sub.at))
 			}
@@ -163,8 +163,8 @@ func (a *Acceptor) answerMulti(sub *submission, items []store.AcceptItem, now ti
 			sub.multi.refusals[sub.multi.destinations[i]] = a.overLimit(sub, sub.multi.caps[i], item.Limit)
 		}
 	}
-	if unmatched != nil {
-		a.policy.ReportRefusedText(sub.account.SystemID, unmatched)
+	if isKept {
+		a.reportKept(sub)
 	}
 	if id == 0 && repeated != 0 {
 		id = repeated

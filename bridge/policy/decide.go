@@ -100,6 +100,9 @@ func (c *Current) MaySend(p *Policy, m *store.Message, s *store.Status, now time
 	matchedNow := m.TemplateCode == ""
 	t, routes, err := p.TemplateAndRoutes(m)
 	if err != nil {
+		if matchedNow && s.Attempt == 0 && p.keepsLongText(m, err) {
+			err = keepableError{err}
+		}
 		c.ReportRefusedText(m.Account, err)
 		// A second SMS, which avoids a company, is optional.
 		if joined := len(m.Parts) > 0; joined && m.AvoidCompany == "" {
@@ -130,6 +133,7 @@ func (c *Current) countUnsentLongText(m *store.Message, err error) {
 	case errors.Is(err, ErrNoRoute):
 		c.metrics.unroutable.WithLabelValues(m.TemplateCode).Inc()
 		c.streaks.Unroutable(m.TemplateCode)
+	case isKeepable(err): // Package keptlist counts it.
 	case !errors.Is(err, ErrUnknownAccount) && planErrCode(err) == errCodeNoTemplate:
 		c.streaks.RefusedLongText(m.Account, m.Phone, m.Text)
 	}

@@ -58,6 +58,24 @@ func (a *Account) keepText(msg *store.Message, n namedContent, err error) bool {
 	return true
 }
 
+// keepsLongText reports whether package keptlist will list a joined text that fails with err.
+func (p *Policy) keepsLongText(m *store.Message, err error) bool {
+	a := p.Accounts[m.Account]
+	isStored := a != nil && a.KeepUnmatched && m.KeepText && len(m.Parts) > 0
+	if !isStored || planErrCode(err) != kept.Err {
+		return false
+	}
+	text, decodeErr := DecodeJoined(m.DataCoding, a.Alphabet, m.Text)
+	if decodeErr != nil {
+		return false
+	}
+	nearest := &Template{}
+	if miss, ok := errors.AsType[*template.NoMatch](err); ok {
+		nearest = cmp.Or(p.Templates[miss.Code], nearest)
+	}
+	return !kept.HasCode(text, nearest.Template, nearest.ClassRules)
+}
+
 // keepable returns the error for a kept text whose other fields have the given fault, or none.
 func keepable(refusal, fault error) error {
 	if fault != nil {

@@ -7,6 +7,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promauto"
 	"golang.org/x/sync/singleflight"
 
+	"smppbridge/bridge/internal/kept"
 	"smppbridge/bridge/internal/unroutable"
 	"smppbridge/bridge/template"
 	"smppbridge/store"
@@ -20,15 +21,17 @@ type policyMetrics struct {
 	paused     *prometheus.CounterVec
 	choices    *prometheus.CounterVec
 	optRefused prometheus.Counter
+	notKept    *prometheus.CounterVec
 }
 
 func newPolicyMetrics(reg prometheus.Registerer, pauseKinds, choosers []string) *policyMetrics {
 	f := promauto.With(reg)
 	m := &policyMetrics{
 		unroutable: unroutable.Counter(reg),
+		notKept:    kept.RefusedCounter(reg),
 		unmatched: f.NewCounterVec(prometheus.CounterOpts{
 			Name: "smppbridge_bridge_unmatched_total",
-			Help: "Texts refused because no template matches, by reason. Includes joined long messages."}, []string{"account", "reason"}),
+			Help: "Texts refused because no template matches, by reason. Includes joined long messages and kept texts."}, []string{"account", "reason"}),
 		capped: f.NewCounterVec(prometheus.CounterOpts{
 			Name: "smppbridge_bridge_caps_refused_total",
 			Help: "Messages refused because a cap of the policy was reached."}, []string{"cap"}),
@@ -63,6 +66,7 @@ func (m *policyMetrics) start(p *Policy) {
 		return
 	}
 	for name := range p.Accounts {
+		m.notKept.WithLabelValues(name)
 		for _, r := range template.Reasons() {
 			m.unmatched.WithLabelValues(name, r.String())
 		}

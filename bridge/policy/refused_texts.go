@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"smppbridge/bridge/internal/kept"
 	"smppbridge/bridge/template"
 )
 
@@ -96,6 +97,9 @@ func (c *Current) ReportRefusedText(account string, err error) {
 		return
 	}
 	c.metrics.unmatched.WithLabelValues(account, r.Reason).Inc()
+	if isKept := isKeepable(err) || kept.IsOffer(err); !isKept {
+		c.metrics.notKept.WithLabelValues(account).Inc()
+	}
 	if e, ok := errors.AsType[*textError](err); ok && c.hooks.Unmatched != nil {
 		c.hooks.Unmatched(account, e.text, 0)
 	}

@@ -244,8 +244,10 @@ func TestKeptTextsOfADayAreLimited(t *testing.T) {
 		for first := 0; first < kept.PerDay; first += perList {
 			r.request("lab", "POST /a", listForm(first, perList), 200, 0)
 		}
-		wantValue(t, "status past the limit", e.answer(labText), smpp.StatusInvDftMsgID)
 		r.request("lab", "POST /a", listForm(0, 2), 400, smpp.StatusInvDftMsgID)
+		wantValue(t, "status past the limit", e.answer(labText), smpp.StatusInvDftMsgID)
+		wantValue(t, "refused texts", r.metric("refused_texts_total"), 2)
+		wantValue(t, "refusals in a row", r.metric("recent_failures", "kind=new_submit"), 3)
 		st, _ := e.multi(submitMulti(labText, "8613900000003"))
 		wantValue(t, "status of a submit_multi", st, smpp.StatusInvDftMsgID)
 		wantValue(t, "stored messages", r.stored(), kept.PerDay)
@@ -380,12 +382,13 @@ func TestKeptTextOutlivesItsRef(t *testing.T) {
 	})
 }
 
-func TestKeptListsCountAsRefused(t *testing.T) {
+func TestKeptListsAreNotRefused(t *testing.T) {
 	inKept(t, "", func(t *testing.T, r *rig, e *esme) {
 		e.multi(submitMulti(labText, "8613900000003", "8613900000004"))
-		wantValue(t, "refusals after a submit_multi", r.metric("recent_failures", "kind=submit"), 2)
+		wantValue(t, "refusals after a submit_multi", r.metric("recent_failures", "kind=submit"), 0)
 		r.request("lab", "POST /a", listForm(0, 3), 200, 0)
-		wantValue(t, "refusals after a dialect's list", r.metric("recent_failures", "kind=submit"), 5)
+		wantValue(t, "refusals after a dialect's list", r.metric("recent_failures", "kind=submit"), 0)
+		wantValue(t, "refused texts", r.metric("refused_texts_total"), 0)
 		wantValue(t, "unmatched texts", r.metric("unmatched_total"), 2)
 		wantValue(t, "failed messages", r.metric("recent_failures", "kind=message"), 0)
 	})

@@ -10,7 +10,8 @@
 //	message.go  what the list remembers of a message, and which messages are the same SMS
 //	state.go    the state of a text
 //	discard.go  records discards, and deletes them with their messages
-//	metrics.go  the figures of the warning, and the log of lost texts
+//	metrics.go  the figures of the alerts, and the log of lost texts
+//	losses.go   the lost texts of the last day
 package keptlist
 
 import (
@@ -47,6 +48,8 @@ type account struct {
 	last     store.Number          // the last message that was read
 	byPhone  map[string][]*message // in the order of acceptance, from the phone's first kept text on
 	byNumber map[store.Number]*message
+
+	lostUntried, lostTried losses
 }
 
 // New returns a List for a node that deletes final messages after the retention.

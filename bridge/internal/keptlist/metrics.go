@@ -9,20 +9,31 @@ import (
 	"smppbridge/bridge/policy"
 )
 
-// readsPerScrape bounds a scrape. After a start, the next one continues where it has stopped.
-const readsPerScrape = 25
+const (
+	// readsPerScrape bounds a scrape. After a start, the next one continues where it has stopped.
+	readsPerScrape = 25
+	showLossesFor  = 24 * time.Hour
+)
 
 var (
 	countDesc = prometheus.NewDesc("smppbridge_bridge_kept_texts",
 		"Kept texts that wait to be sent or discarded, for each account with keep_unmatched.", []string{"account"}, nil)
 	lostAtDesc = prometheus.NewDesc("smppbridge_bridge_kept_texts_deletion_timestamp_seconds",
 		"Time at which the first of them is lost, by the retention or by its validity, or 0 if none waits.", []string{"account"}, nil)
+	untriedDesc = prometheus.NewDesc("smppbridge_bridge_kept_texts_untried",
+		"Kept texts that wait, and have had neither a copy nor a repeat.", []string{"account"}, nil)
+	lostDesc = prometheus.NewDesc("smppbridge_bridge_kept_texts_lost",
+		"Kept texts whose time ended in the last 24 hours, by whether a copy or a repeat was tried. A restart forgets the deleted ones.",
+		[]string{"account", "tried"}, nil)
+	lastLossDesc = prometheus.NewDesc("smppbridge_bridge_kept_texts_loss_timestamp_seconds",
+		"Time of the latest of these losses. A loss while the cluster did not run counts at its next start.", []string{"account", "tried"}, nil)
 )
 
 // Describe implements prometheus.Collector.
 func (l *List) Describe(ch chan<- *prometheus.Desc) {
-	ch <- countDesc
-	ch <- lostAtDesc
+	for _, d := range []*prometheus.Desc{countDesc, lostAtDesc, untriedDesc, lostDesc, lastLossDesc} {
+		ch <- d
+	}
 }
 
 // Collect implements prometheus.Collector. The node's own problems call it each minute, so it also logs
@@ -31,9 +42,20 @@ func (l *List) Collect(ch chan<- prometheus.Metric) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for _, rules := range l.keepingAccounts() {
-		count, lostAt := l.review(l.of(rules))
-		ch <- prometheus.MustNewConstMetric(countDesc, prometheus.GaugeValue, float64(count), rules.SystemID)
-		ch <- prometheus.MustNewConstMetric(lostAtDesc, prometheus.GaugeValue, float64(max(0, lostAt.Unix())), rules.SystemID)
+		gauge := func(d *prometheus.Desc, value int64, labels ...string) {
+			ch <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, float64(value), append([]string{rules.SystemID}, labels...)...)
+		}
+		a := l.of(rules)
+		waiting := l.review(a)
+		gauge(countDesc, waiting.count)
+		gauge(lostAtDesc, max(0, waiting.lostAt.Unix()))
+		gauge(untriedDesc, waiting.untried)
+		for tried, lost := range map[string]*losses{"no": &a.lostUntried, "yes": &a.lostTried} {
+			if count, latest := lost.since(l.node.Now().Add(-showLossesFor)); count > 0 {
+				gauge(lostDesc, count, tried)
+				gauge(lastLossDesc, latest, tried)
+			}
+		}
 	}
 	maps.DeleteFunc(l.accounts, func(name string, _ *account) bool { return l.policy.Load().Accounts[name] == nil })
 }
@@ -49,33 +71,68 @@ func (l *List) keepingAccounts() (list []*policy.Account) {
 	return list
 }
 
-// review counts the texts that wait, and tells when the first is lost. It ignores errors of the store,
-// which Store.Figures logs in the same scrape.
-func (l *List) review(a *account) (count int, lostAt time.Time) {
+// A backlog sums up the texts that wait.
+type backlog struct {
+	count, untried int64
+	lostAt         time.Time // of the first
+}
+
+func (b *backlog) add(t *Text) {
+	if b.count == 0 || t.LostAt.Before(b.lostAt) {
+		b.lostAt = t.LostAt
+	}
+	b.count++
+	if !t.wasTried() {
+		b.untried++
+	}
+}
+
+// wasTried reports whether a text that is no duplicate has had a copy or a repeat.
+func (t *Text) wasTried() bool { return t.tries.newest != t.message }
+
+// review returns the texts that wait, and notes those that are newly lost. It ignores errors of the
+// store, which Store.Figures logs in the same scrape.
+func (l *List) review(a *account) (waiting backlog) {
 	behind := true
 	for reads := 0; behind && reads < readsPerScrape; reads++ {
 		behind, _ = l.read(a)
 	}
-	lost := map[string]int{}
+	var lost []*Text
 	for phone := range a.byPhone {
 		_ = l.judge(a, phone, func(t *Text) {
 			switch {
 			case t.Duplicate:
 			case t.State == Waits:
-				if count++; count == 1 || t.LostAt.Before(lostAt) {
-					lostAt = t.LostAt
-				}
+				waiting.add(t)
 			case t.State == Lost && !t.message.logged && !behind:
-				t.message.logged = true
-				lost[t.Reason]++
+				lost = append(lost, t)
 			}
 		})
 		if !behind {
 			a.prune(phone)
 		}
 	}
-	for reason, count := range lost {
+	if len(lost) > 0 {
+		l.noteLosses(a, lost)
+	}
+	return waiting
+}
+
+func (l *List) noteLosses(a *account, lost []*Text) {
+	uptime := l.node.StoredUptime()
+	now := l.node.Now()
+	byReason := map[string]int{}
+	for _, t := range lost {
+		t.message.logged = true
+		byReason[t.Reason]++
+		at := noticedAt(t.LostAt, uptime, now)
+		if t.wasTried() {
+			a.lostTried.add(at)
+		} else {
+			a.lostUntried.add(at)
+		}
+	}
+	for reason, count := range byReason {
 		l.node.Log.Warn("kept texts are lost without being sent", "system_id", a.rules.SystemID, "count", count, "reason", reason)
 	}
-	return count, lostAt
 }

@@ -29,12 +29,14 @@ type Problems struct {
 
 // A Problem is an active alert about one object. Package alerts defines the alerts.
 type Problem struct {
-	Name     string    `json:"name"`             // the alert's name, such as SmppbridgeNodeDown
-	Severity string    `json:"severity"`         // "serious" or "warning"
-	Kind     string    `json:"kind"`             // "cluster", "node", "route", "account" or "template"
-	Object   string    `json:"object,omitempty"` // name of the node, route, account or template
-	Since    time.Time `json:"since"`
-	Value    float64   `json:"value"` // measured value, in a unit that depends on the alert
+	Name     string `json:"name"`             // the alert's name, such as SmppbridgeNodeDown
+	Severity string `json:"severity"`         // "serious" or "warning"
+	Kind     string `json:"kind"`             // "cluster", "node", "route", "account" or "template"
+	Object   string `json:"object,omitempty"` // name of the node, route, account or template
+	// Variant tells apart the problems of one alert and object. It never leaves the node that lists them.
+	Variant string    `json:"-"`
+	Since   time.Time `json:"since"`
+	Value   float64   `json:"value"` // measured value, in a unit that depends on the alert
 	// Extent grows when the problem affects more, such as all submits instead of some. It is comparable
 	// only for the same alert and object.
 	Extent int `json:"extent,omitempty"`

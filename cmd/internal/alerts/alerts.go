@@ -38,9 +38,10 @@ type Alert struct {
 	Cause string
 	// Symptom names an alert that comes and goes with the traffic while this one lasts.
 	Symptom string
-	Effect  Effect
-	// CountsKept is true if kept texts can raise the problem. The console shows one line for them.
-	CountsKept bool
+	// Remainder names the warning that lists what is left of a backlog. The chat group gets an all-clear
+	// only if nothing is left.
+	Remainder string
+	Effect    Effect
 
 	Page    string // the console's page for a problem of the cluster (default: /accounts)
 	Cure    Cure
@@ -69,8 +70,8 @@ const (
 	WithSuccess
 	// AfterQuiet is for an event, which ends when it has not recurred for a while.
 	AfterQuiet
-	// AfterADay is for a warning about single events. It stays for a day after the last, so that the
-	// daily post has it.
+	// AfterADay is for single events, from which nothing recovers. The problem stays for a day after the
+	// last, so that the daily post has it. A Base of the kind Latest gives the time of that event.
 	AfterADay
 )
 
@@ -131,7 +132,7 @@ type group struct {
 
 var groups = []group{
 	{"system", slices.Concat(clusterAlerts, diskAlerts)},
-	{"accept", slices.Concat(submitAlerts, sessionAlerts, listenerAlerts)},
+	{"accept", slices.Concat(submitAlerts, keptAlerts, sessionAlerts, listenerAlerts)},
 	{"send", slices.Concat(messageAlerts, routeAlerts)},
 	{"report", reportAlerts},
 	{"brake", slices.Concat(limitAlerts, templateAlerts)},

@@ -16,7 +16,7 @@ import (
 func TestEntriesNameOnlyOtherEntries(t *testing.T) {
 	names := []string{NodeDown.Name, NoLeader.Name, NodeBehind.Name, LinkMissing.Name, ReceiptsWait.Name, Braked.Name, MessagesWait.Name}
 	for _, a := range All() {
-		names = append(names, a.Cause, a.Symptom)
+		names = append(names, a.Cause, a.Symptom, a.Remainder)
 	}
 	for _, name := range names {
 		if name != "" && Of(name).OnlyInPrometheus() {
@@ -149,6 +149,9 @@ func termsOf(c *Condition) []string {
 		terms = append(terms, fmt.Sprint(">= ", c.AtLeast))
 	}
 	for _, m := range []Measure{c.Value, c.Base} {
+		if isOnlyQuoted := m.Metric == firstKeptDeletion.Metric && c.Value.Metric != m.Metric; isOnlyQuoted {
+			continue
+		}
 		terms = append(terms, m.Metric)
 		if m.Window > 0 && m.Window < time.Hour {
 			terms = append(terms, fmt.Sprintf("[%.0fm]", m.Window.Minutes()))

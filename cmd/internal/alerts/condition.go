@@ -25,6 +25,8 @@ type Condition struct {
 	Label string
 	// Separate lists this variant beside the other variants that hold for the same object.
 	Separate bool
+	// Cause replaces that of the alert. It can be the id of a Separate condition.
+	Cause string
 	// Explained is true if even a warning of the alert's cause explains this problem.
 	Explained bool
 	// Retired is true if only older releases measure the condition. Their readings and stored problems count.
@@ -67,9 +69,12 @@ const EnoughDifferent = 10
 
 // attach makes c a condition of a.
 func (c *Condition) attach(a *Alert) {
-	c.Alert, c.About = a, cmp.Or(c.About, a.About)
+	c.Alert = a
+	c.About = cmp.Or(c.About, a.About)
+	c.Cause = cmp.Or(c.Cause, a.Cause)
 	c.id = a.Name + "/" + c.Variant
-	c.Ends, c.Streak = cmp.Or(c.Ends, a.Ends), cmp.Or(c.Streak, a.Streak)
+	c.Ends = cmp.Or(c.Ends, a.Ends)
+	c.Streak = cmp.Or(c.Streak, a.Streak)
 	if c.Partly != nil {
 		c.Partly.attach(&Alert{Name: a.Name, About: a.About, Effect: a.Effect})
 	}
@@ -93,6 +98,9 @@ func (c *Condition) Lasts() bool {
 	hasProof := c.Over != nil || c.Streak != nil
 	return c.Ends == WithSuccess || c.Ends == AfterADay || c.Ends == WithState && hasProof
 }
+
+// HasEventTime reports whether the base is the time of the last event.
+func (c *Condition) HasEventTime() bool { return c.Ends == AfterADay && c.Base.Latest }
 
 // Witnesses returns the conditions whose readings decide when a problem of c ends.
 func (c *Condition) Witnesses() []*Condition {
@@ -222,6 +230,9 @@ func (c *Condition) ProblemWithBase(object string, value, base float64, start ti
 	if c.Serious {
 		p.Severity = adminapi.SeveritySerious
 	}
+	if c.Separate {
+		p.Variant = c.Variant
+	}
 	if c.Extent != nil {
 		p.Extent = c.Extent(value)
 	}
@@ -237,16 +248,6 @@ func (c *Condition) Quieted(p adminapi.Problem) adminapi.Problem {
 	return p
 }
 
-// WhileKeeping returns a problem of c for an account with keep_unmatched. Its kept texts count like refused
-// ones, so the sentence must not call them refused. The one about long texts does not.
-func (c *Condition) WhileKeeping(p adminapi.Problem) adminapi.Problem {
-	all, key := wording.Languages(), "kept.problem."+c.Name+"."+p.Severity
-	if c.Variant != "long" && all[wording.English].Word(key, "") != "" {
-		p.English, p.Chinese = all[wording.English].Text(key, p.Object), all["zh"].Text(key, p.Object)
-	}
-	return p
-}
-
 func (c *Condition) sentence(words *wording.Language, object string, value, base float64) string {
 	key := cmp.Or(c.Words, strings.TrimSuffix(c.Name+"."+c.Variant, "."))
 	if c.WordsFor != nil {
@@ -257,9 +258,10 @@ func (c *Condition) sentence(words *wording.Language, object string, value, base
 		inserts = append(inserts, words.Word(insert, ""))
 	}
 	whole := func(v float64) string { return fmt.Sprint(int64(v)) }
+	minute := func(unix float64) string { return wording.FormatTime(time.Unix(int64(unix), 0), "2006-01-02 15:04") }
 	return strings.NewReplacer(
 		"{object}", object, "{count}", whole(value), "{base}", whole(base), "{percent}", fmt.Sprintf("%.1f", 100*value),
 		"{ms}", whole(1000*value), "{minutes}", whole(value/60), "{hours}", whole(value/3600), "{MiB}", whole(value/(1<<20)),
-		"{time}", wording.FormatTime(time.Unix(int64(value), 0), "2006-01-02 15:04"),
+		"{time}", minute(value), "{base_time}", minute(base),
 	).Replace(strings.TrimSpace(words.Text("problem."+key, inserts...)))
 }

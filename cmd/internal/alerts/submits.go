@@ -52,28 +52,20 @@ var submitAlerts = []*Alert{{
 	},
 }, {
 	Name: "TextsUnmatched", About: adminapi.KindAccount, Wait: 15 * time.Minute,
-	Cure: AddTemplates, CountsKept: true,
+	Cure: AddTemplates,
 	Conditions: []*Condition{{
-		Value: increase("bridge_unmatched_total", 15),
+		Value: increase("bridge_refused_texts_total", 15),
 		Base:  increase("bridge_submits_total", 15), Test: ShareAbove, Limit: 0.05,
 	}},
 	Prometheus: Rule{
 		Expr: `
-			sum by (account) (rate(smppbridge_bridge_unmatched_total[15m]))
+			sum by (account) (rate(smppbridge_bridge_refused_texts_total[15m]))
 			/ sum by (account) (rate(smppbridge_bridge_submits_total[15m])) > 0.05`,
 		Summary: "{{ $value | humanizePercentage }} of the submits of {{ $labels.account }} match no template, or have wrong values for it.",
 	},
 }, {
-	Name: "TextsKept", About: adminapi.KindAccount,
-	Ends: WithState, Cure: SendKept, CountsKept: true,
-	Conditions: []*Condition{{Value: gauge("bridge_kept_texts_deletion_timestamp_seconds"), Base: gauge("bridge_kept_texts")}},
-	Prometheus: Rule{
-		Expr:    `min by (account) (smppbridge_bridge_kept_texts_deletion_timestamp_seconds > 0)`,
-		Summary: "{{ $labels.account }} has kept texts that are not sent. The first is lost at {{ $value | humanizeTimestamp }}.",
-	},
-}, {
 	Name: "AccountRefused", About: adminapi.KindAccount, Serious: true, Wait: 2 * time.Minute, Keep: 5 * time.Minute,
-	Cure: SeeRefusals, CountsKept: true,
+	Cure: SeeRefusals,
 	Ends: WithSuccess,
 	Conditions: []*Condition{{
 		Variant: "long",

@@ -82,11 +82,6 @@ kept.discarded.one: ["1 kept text is discarded", "已丢弃 1 条暂存短信"]
 kept.line: ["wording {1}: {2} since {3}. {4}: {5}.", "措辞 {1}：{2} 条，最早 {3}。{4}：{5}。"]
 kept.discard_question: ["Discard them for good? Type yes: ", "确定丢弃吗？丢弃后无法恢复。请输入 yes："]
 kept.unknown_wording: ["no waiting wording has this id; see the current ids with: smppctl kept list ACCOUNT", "没有这个编号的待处理措辞；当前编号见：smppctl kept list 账号"]
-kept.also: ["{1} Also: {2}. One-time codes are never kept.", "{1}另外，{2}。验证码不会暂存。"]
-
-# These replace an alert's sentences for an account with the key, by severity.
-kept.problem.AccountRefused.serious: ["{1}: many of the latest messages could not be sent at once; they were kept or refused", "{1}：最近有多条短信未能直接发出，已暂存或未被受理"]
-kept.problem.AccountRefused.warning: ["{1} submits successfully, but many messages were kept or refused in the last 24 hours", "{1} 目前可以正常提交，但最近 24 小时内有多条短信曾暂存或未被受理"]
 
 # A message's page, and "smppctl where".
 kept.message.needs_template: ["Kept, and waits for a template: {1}", "已暂存，等待模板：{1}"]

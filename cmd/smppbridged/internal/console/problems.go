@@ -53,7 +53,7 @@ func (r *request) problems() problemList {
 	}
 	var list problemList
 	var last []problemRow
-	for _, p := range foldKept(answer.Problems) {
+	for _, p := range answer.Problems {
 		if alerts.Of(p.Name).Effect == alerts.NodeSilent {
 			answer.Unanswered = slices.DeleteFunc(answer.Unanswered, func(node string) bool { return node == p.Object })
 		}
@@ -68,35 +68,6 @@ func (r *request) problems() problemList {
 		list.Recovered = append(list.Recovered, r.problemRow(p))
 	}
 	list.Unanswered = strings.Join(answer.Unanswered, ", ")
-	return list
-}
-
-// foldKept leaves one problem for an account whose kept texts wait. It takes the place and the severity of
-// the worst problem that these texts can raise. It also quotes that problem, which may be about lost codes:
-// only the refused submits of the last hour have their own line.
-func foldKept(problems []adminapi.Problem) (list []adminapi.Problem) {
-	waiting, quoted, listed := map[string]adminapi.Problem{}, map[string]adminapi.Problem{}, map[string]bool{}
-	for _, p := range slices.Backward(problems) {
-		if alert := alerts.Of(p.Name); alert.Cure == alerts.SendKept {
-			waiting[p.Object] = p
-		} else if alert.CountsKept {
-			quoted[p.Object] = p
-		}
-	}
-	en, zh := wording.Languages()[wording.English], wording.Languages()["zh"]
-	for _, p := range problems {
-		switch kept, waits := waiting[p.Object]; {
-		case !waits || !alerts.Of(p.Name).CountsKept:
-			list = append(list, p)
-		case !listed[p.Object]:
-			if other, ok := quoted[p.Object]; ok {
-				kept.NextEnglish = en.Text("kept.also", kept.NextEnglish, other.English)
-				kept.NextChinese = zh.Text("kept.also", kept.NextChinese, other.Chinese)
-			}
-			kept.Severity, listed[p.Object] = p.Severity, true
-			list = append(list, kept)
-		}
-	}
 	return list
 }
 

@@ -54,6 +54,13 @@ func (k *ranking) rank(r *request, kind string, period journal.Filter, problems 
 			row.Sums = g.Sums
 		}
 	}
+	if kind == adminapi.KindAccount && counts.Total.Failed > 0 {
+		for _, g := range r.keptCounts(everyMinute, period) {
+			if row := byName[g.Key[kind]]; row != nil {
+				row.addKept(g.Failed)
+			}
+		}
+	}
 	for _, p := range problems {
 		if row := byName[p.Object]; row != nil && p.Kind == kind {
 			row.Status = cmp.Or(row.Status, "problems."+p.Severity)
@@ -63,7 +70,9 @@ func (k *ranking) rank(r *request, kind string, period journal.Filter, problems 
 	for _, row := range k.Rows {
 		k.Troubled += min(row.severity(), 1)
 	}
-	k.Total, k.Missing, k.CountError = len(k.Rows), counts.Missing, err
+	k.Total = len(k.Rows)
+	k.Missing = counts.Missing
+	k.CountError = err
 	k.Long = k.Total > shortList
 	if k.Search != "" {
 		k.Rows = slices.DeleteFunc(k.Rows, func(row *rankedRow) bool {
@@ -71,7 +80,8 @@ func (k *ranking) rank(r *request, kind string, period journal.Filter, problems 
 		})
 	}
 	slices.SortFunc(k.Rows, worseRowFirst)
-	k.Matches, k.Rows = len(k.Rows), k.Rows[:min(len(k.Rows), limit)]
+	k.Matches = len(k.Rows)
+	k.Rows = k.Rows[:min(len(k.Rows), limit)]
 	for _, row := range k.Rows {
 		row.Filter = period
 		*filterFields(&row.Filter)[kind] = row.Name

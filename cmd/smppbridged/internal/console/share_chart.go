@@ -32,7 +32,7 @@ func newShareChart(r *request, code string) shareChart {
 	f := r.lastHour(journal.Filter{Template: code})
 	f.Since = journal.DayOf(f.Before).Start()
 	counts, err := r.sharedCounts(everyMinute, f, "minute")
-	c := shareChart{tally: tally{f, counts.Total}, Err: err, Missing: counts.Missing}
+	c := shareChart{tally: tally{Filter: f, Sums: counts.Total}, Err: err, Missing: counts.Missing}
 	c.addHours()
 	intervals := make([]journal.Sums, c.Width)
 	for _, g := range counts.Groups {
@@ -57,7 +57,7 @@ func newShareChart(r *request, code string) shareChart {
 }
 
 // Table returns the chart's data table.
-func (c shareChart) Table() barTable { return barTable{Sums: c.Sums, Rows: c.Rows} }
+func (c shareChart) Table() barTable { return barTable{tally: c.tally, Rows: c.Rows} }
 
 // addHours adds empty rows and the x axis, up to the end of the current hour.
 func (c *shareChart) addHours() {

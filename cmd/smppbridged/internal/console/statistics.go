@@ -101,7 +101,7 @@ func statisticsPage(r *request) error {
 	for _, g := range counts.Groups[:len(counts.Groups)-v.More] {
 		v.Rows = append(v.Rows, v.row(r, f, g))
 	}
-	v.Total = statisticsRow{tally: tally{f, counts.Total}, Name: r.t("statistics.total"), Currency: v.Currency}
+	v.Total = statisticsRow{tally: tally{Filter: f, Sums: counts.Total}, Name: r.t("statistics.total"), Currency: v.Currency}
 	v.Prices = r.linkTo("/statistics/prices", "prices.label")
 	v.ExportURL = "/statistics/export.csv?" + query.Encode()
 	return r.render(page{Template: "statistics.html", Title: r.t("nav.statistics"), View: v})

@@ -20,7 +20,7 @@ const (
 )
 
 // messageStates are the states that add up to the accepted messages.
-var messageStates = []string{journal.StateDelivered, journal.StateFailed, journal.StateUnknown, journal.StateCancelled, journal.StateOpen}
+var messageStates = []string{journal.StateDelivered, journal.StateFailed, stateKept, journal.StateUnknown, journal.StateCancelled, journal.StateOpen}
 
 // The traffic type summarizes the messages of a period. The HTML template "traffic" shows its
 // figures and chart. The template "reasons" shows why messages failed or were refused.
@@ -111,9 +111,10 @@ func (r *request) countsAge(maxAge time.Duration) time.Duration {
 // traffic counts the messages of the period that match f. A query error is reported in
 // the field Unavailable, so that the rest of the page can still be shown.
 func (r *request) traffic(p period, f journal.Filter) traffic {
-	f, x := p.limit(f), p.scale()
+	f = p.limit(f)
+	x := p.scale()
 	counts, err := r.sharedCounts(everyMinute, f, x.column, "err")
-	t := traffic{tally: tally{f, counts.Total}, Period: p, CostURL: statisticsURL(p, f), Missing: counts.Missing, Notes: countNotes(r, counts)}
+	t := traffic{tally: tally{Filter: f, Sums: counts.Total}, Period: p, CostURL: statisticsURL(p, f), Missing: counts.Missing, Notes: countNotes(r, counts)}
 	if r.now.Sub(f.Before) >= time.Second && f.Before.After(journal.DayOf(r.now).Start()) {
 		t.Notes = append(t.Notes, r.t("messages.counted_at", wording.FormatTime(f.Before, time.TimeOnly)))
 	}
@@ -122,25 +123,43 @@ func (r *request) traffic(p period, f journal.Filter) traffic {
 	} else if p.Name == periodHour {
 		t.Usual = r.usual(f)
 	}
-	bars, failed := make([]journal.Sums, x.bars), map[string]int64{}
-	for _, g := range counts.Groups {
+	bars := make([]tally, x.bars)
+	barOf := func(g journal.Group) *tally {
 		at, err := time.ParseInLocation(x.layout, g.Key[x.column], configs.ChinaTime)
 		if i := int(at.Sub(f.Since) / x.step); err == nil && i >= 0 && i < len(bars) {
-			addStates(&bars[i], g.Sums)
+			return &bars[i]
 		}
-		if g.Failed > 0 {
-			failed[g.Key["err"]] += g.Failed
+		return new(tally) // It is in no bar.
+	}
+	failed := map[string]int64{}
+	for _, g := range counts.Groups {
+		addStates(&barOf(g).Sums, g.Sums)
+		failed[g.Key["err"]] += g.Failed
+	}
+	if failed[keptErr] > 0 {
+		for _, g := range r.keptCounts(everyMinute, f, x.column) {
+			barOf(g).addKept(g.Failed)
+			t.addKept(g.Failed)
 		}
+		failed[keptErr] -= t.Kept
 	}
 	t.Figures = r.trafficFigures(t, x, bars)
 	for code, n := range failed {
-		f.Err = code
+		if n <= 0 {
+			continue
+		}
+		own := tally{Filter: f, Sums: journal.Sums{Failed: n}}
+		own.Filter.Err = code
 		t.Reasons = append(t.Reasons, reasonRow{
 			Text: r.words.ErrText(code), Err: code, Outcome: r.t("traffic.failed"), Lost: true, count: n,
-			Number: tally{f, journal.Sums{Failed: n}}.Count(journal.StateFailed), Usual: t.Usual.mean(t.Usual.failedByErr[code]),
+			Number: own.Count(journal.StateFailed), Usual: t.Usual.mean(t.Usual.failedByErr[code]),
 		})
 	}
-	if t.HasRefusals = f.Template == ""; t.HasRefusals {
+	if t.Kept > 0 {
+		t.Reasons = append(t.Reasons, r.keptReason(t))
+	}
+	t.HasRefusals = f.Template == ""
+	if t.HasRefusals {
 		t.Refused = r.refusalsIn(p, f.Account)
 		t.RefusedNotes = r.refusalNotes(t.Refused)
 		t.Figures = append(t.Figures, r.refusedFigure(t.Refused.Total))
@@ -167,7 +186,7 @@ func (t traffic) HasChart() bool {
 }
 
 // Table returns the chart's data table.
-func (t traffic) Table() barTable { return barTable{t.Sums, t.Chart.Rows, t.HasRefusals} }
+func (t traffic) Table() barTable { return barTable{t.tally, t.Chart.Rows, t.HasRefusals} }
 
 // countNotes says why the counts lack the oldest or the newest messages.
 func countNotes(r *request, counts journal.Counts) []string {
@@ -180,7 +199,7 @@ func countNotes(r *request, counts journal.Counts) []string {
 
 // trafficFigures returns the accepted messages, and then the states that add up to them. The rare
 // states appear only if they have messages.
-func (r *request) trafficFigures(t traffic, x scale, bars []journal.Sums) []figure {
+func (r *request) trafficFigures(t traffic, x scale, bars []tally) []figure {
 	accepted := figure{Name: "accepted", Label: r.t("traffic.accepted"), Number: t.Count("")}
 	if t.Period.Name == periodHour && t.Accepted >= trafficMinutes {
 		accepted.note(r.t("traffic.rate", t.Accepted/trafficMinutes), "")
@@ -194,14 +213,19 @@ func (r *request) trafficFigures(t traffic, x scale, bars []journal.Sums) []figu
 			r.noteDelivery(&f, t)
 		case journal.StateFailed:
 			if t.Usual.Results() > 0 {
-				f.note(r.t("traffic.usual_is", t.Usual.mean(t.Usual.Failed)), "")
+				f.note(r.t("traffic.usual_is", t.Usual.mean(t.Usual.countOf(name))), "")
 			}
 		case journal.StateOpen:
-			if i := slices.IndexFunc(bars, func(s journal.Sums) bool { return s.Accepted > s.Ended }); i >= 0 {
+			if i := slices.IndexFunc(bars, func(bar tally) bool { return bar.Accepted > bar.Ended }); i >= 0 {
 				f.note(r.t("traffic.oldest", wording.FormatTime(t.Filter.Since.Add(time.Duration(i)*x.step), x.label)), "")
 			}
+		case stateKept:
+			if t.Kept == 0 {
+				continue
+			}
+			f.note(r.t("traffic.kept.note"), "")
 		default:
-			if countInState(t.Sums, name) == 0 {
+			if t.countOf(name) == 0 {
 				continue
 			}
 		}
@@ -213,14 +237,16 @@ func (r *request) trafficFigures(t traffic, x scale, bars []journal.Sums) []figu
 // noteDelivery adds the delivered share, and then the time to the phone.
 func (r *request) noteDelivery(f *figure, t traffic) {
 	share := t.Share()
-	if share.Text = r.t("traffic.share", share.Text); t.Usual.Results() > 0 {
-		share.Text = r.t("traffic.share_usual", share.Text, deliveredShare(t.Usual.Sums))
+	share.Text = r.t("traffic.share", share.Text)
+	if t.Usual.Results() > 0 {
+		share.Text = r.t("traffic.share_usual", share.Text, t.Usual.Share().Text)
 	}
 	f.note(share.Text, share.URL)
 	if t.Delivered == 0 {
 		return
 	}
-	mean, slower := time.Duration(t.Seconds/float64(t.Delivered)*float64(time.Second)), t.Filter
+	mean := time.Duration(t.Seconds / float64(t.Delivered) * float64(time.Second))
+	slower := t.Filter
 	slower.State = journal.StateDelivered
 	if mean >= 2*time.Second {
 		slower.Slower = (mean - time.Millisecond).Truncate(time.Second).String()
@@ -246,7 +272,7 @@ func (t traffic) markFigures(list problemList) {
 
 // usualTraffic holds the message totals of the same hour on the previous days.
 type usualTraffic struct {
-	journal.Sums
+	tally
 	Days        int64
 	failedByErr map[string]int64
 }
@@ -255,7 +281,8 @@ type usualTraffic struct {
 // f.Since is 14:03, it counts 14:00 to 15:00. Days with missing records and days before the
 // first message are omitted, because they would lower the mean.
 func (r *request) usual(f journal.Filter) usualTraffic {
-	u, start := usualTraffic{failedByErr: map[string]int64{}}, f.Since.Round(usualEvery)
+	u := usualTraffic{failedByErr: map[string]int64{}}
+	start := f.Since.Round(usualEvery)
 	for ago := usualDays; ago > 0; ago-- {
 		f.Since = start.AddDate(0, 0, -ago)
 		f.Before = f.Since.Add(time.Hour)
@@ -268,7 +295,13 @@ func (r *request) usual(f journal.Filter) usualTraffic {
 		for _, g := range counts.Groups {
 			u.failedByErr[g.Key["err"]] += g.Failed
 		}
+		if slices.ContainsFunc(counts.Groups, func(g journal.Group) bool { return g.Key["err"] == keptErr }) {
+			for _, g := range r.keptCounts(usualEvery, f) {
+				u.addKept(g.Failed)
+			}
+		}
 	}
+	u.failedByErr[keptErr] -= u.Kept
 	return u
 }
 
@@ -284,6 +317,7 @@ func (u usualTraffic) mean(sum int64) string {
 type tally struct {
 	Filter journal.Filter
 	journal.Sums
+	Kept int64 // is a part of Sums.Failed, but is shown beside the other failures
 }
 
 // A linkedNumber is a number that links to a list of messages. The HTML template "linked"
@@ -292,19 +326,47 @@ type linkedNumber struct{ Text, URL string }
 
 // Count returns the number of messages in a state. The empty state means all messages.
 func (t tally) Count(state string) linkedNumber {
-	n := countInState(t.Sums, state)
-	if n == 0 {
+	n := t.countOf(state)
+	switch {
+	case n == 0:
 		return linkedNumber{Text: "0"}
+	case state == journal.StateFailed && t.Kept > 0: // No list leaves out the kept texts.
+		return linkedNumber{wording.FormatNumber(n), "#reasons"}
 	}
-	t.Filter.State = state
-	return linkedNumber{wording.FormatNumber(n), messagesURL(t.Filter)}
+	return linkedNumber{wording.FormatNumber(n), t.listOf(state)}
 }
 
-// Share returns the percentage of delivered messages. It links to the failed or unknown
-// messages, if there are any.
+func (t tally) countOf(state string) int64 {
+	switch state {
+	case stateKept:
+		return t.Kept
+	case journal.StateFailed:
+		return t.Failed - t.Kept
+	}
+	return countInState(t.Sums, state)
+}
+
+// listOf returns the URL of the messages in a state, or "" if there are none.
+func (t tally) listOf(state string) string {
+	if t.countOf(state) == 0 {
+		return ""
+	}
+	f := t.Filter
+	f.State = state
+	if state == stateKept {
+		f.State = journal.StateFailed
+		f.Err = keptErr
+	}
+	return messagesURL(f)
+}
+
+// Share returns the percentage of delivered messages. It leaves out kept texts, because their copies
+// count. It links to the failed or unknown messages, if there are any.
 func (t tally) Share() linkedNumber {
-	return linkedNumber{deliveredShare(t.Sums),
-		cmp.Or(t.Count(journal.StateFailed).URL, t.Count(journal.StateUnknown).URL, t.Count(journal.StateDelivered).URL)}
+	tried := t.Sums
+	tried.Ended -= t.Kept
+	return linkedNumber{deliveredShare(tried),
+		cmp.Or(t.listOf(journal.StateFailed), t.listOf(journal.StateUnknown), t.listOf(journal.StateDelivered))}
 }
 
 // deliveredShare formats the percentage of finished messages that were delivered. It rounds

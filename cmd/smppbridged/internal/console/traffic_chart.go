@@ -28,6 +28,7 @@ const (
 // stateFills has the CSS class that fills the bars of each state.
 var stateFills = map[string]string{
 	journal.StateDelivered: "f-d", journal.StateFailed: "f-f", journal.StateUnknown: "f-u", journal.StateCancelled: "f-c", journal.StateOpen: "f-o",
+	stateKept: "f-k",
 }
 
 // A barChart has one stacked bar for each minute, hour or day. Refusals hang below its axis.
@@ -58,15 +59,17 @@ type barRow struct {
 // A barTable is the data for the HTML template "bars-table". A rare state has a column only if it
 // has messages.
 type barTable struct {
-	journal.Sums
+	tally
 	Rows        []barRow
 	HasRefusals bool
 }
 
 // MessageColumns returns how many columns count messages.
-func (t barTable) MessageColumns() int64 { return 4 + min(t.Unknown, 1) + min(t.Cancelled, 1) }
+func (t barTable) MessageColumns() int64 {
+	return 4 + min(t.Kept, 1) + min(t.Unknown, 1) + min(t.Cancelled, 1)
+}
 
-func (r *request) newBarChart(t traffic, x scale, bars []journal.Sums) (c barChart) {
+func (r *request) newBarChart(t traffic, x scale, bars []tally) (c barChart) {
 	f := t.Filter
 	at := func(bar int) time.Time { return f.Since.Add(time.Duration(bar) * x.step) }
 	label := func(bar int) string { return wording.FormatTime(at(bar), x.label) }
@@ -80,13 +83,14 @@ func (r *request) newBarChart(t traffic, x scale, bars []journal.Sums) (c barCha
 		}
 	}
 	var highest, deepest int64
-	for i, sums := range bars {
+	for i, bar := range bars {
 		if at(i).After(f.Before) {
 			break
 		}
 		if i%x.perRow == 0 {
 			row := barRow{tally: tally{Filter: f}, Label: label(i), X: i * barWidth}
-			if row.Filter.Since, row.Filter.Before = at(i), end(i+x.perRow); !daily {
+			row.Filter.Since, row.Filter.Before = at(i), end(i+x.perRow)
+			if !daily {
 				row.Label += "–" + label(i+x.perRow)
 			}
 			row.Refused = r.refusedInBars(t.Refused, refused[i:i+x.perRow], at(i), at(i+x.perRow))
@@ -96,8 +100,10 @@ func (r *request) newBarChart(t traffic, x scale, bars []journal.Sums) (c barCha
 			c.RefusedFrom += barWidth
 		}
 		row := &c.Rows[len(c.Rows)-1]
-		addStates(&row.Sums, sums)
-		highest, deepest = max(highest, sums.Accepted), max(deepest, refused[i].All())
+		addStates(&row.Sums, bar.Sums)
+		row.addKept(bar.Kept)
+		highest = max(highest, bar.Accepted)
+		deepest = max(deepest, refused[i].All())
 		if overlapsGap(t.Missing, at(i), end(i+1)) {
 			row.Incomplete = true
 			c.Missing += fmt.Sprintf("M%d 0h%dv%dh-%[2]dz", i*barWidth, barWidth, barChartHeight)
@@ -117,7 +123,8 @@ func (r *request) newBarChart(t traffic, x scale, bars []journal.Sums) (c barCha
 		c.X = []string{label(0), label((len(bars) - 1) / 2), label(len(bars) - 1)}
 	}
 	top := axisTop(highest)
-	c.Y, c.Layers = []string{wording.FormatNumber(top), wording.FormatNumber(top / 2), "0"}, stackBars(bars, top)
+	c.Y = []string{wording.FormatNumber(top), wording.FormatNumber(top / 2), "0"}
+	c.Layers = stackBars(bars, top)
 	if deepest > 0 {
 		// Both sides have the same scale, unless a flood of refusals would flatten the messages.
 		bottom := top / 2
@@ -125,7 +132,8 @@ func (r *request) newBarChart(t traffic, x scale, bars []journal.Sums) (c barCha
 			bottom = axisTop(deepest)
 		}
 		c.Height += refusedHeight
-		c.Y, c.Layers = append(c.Y, wording.FormatNumber(bottom)), append(c.Layers, hangBars(refused, bottom)...)
+		c.Y = append(c.Y, wording.FormatNumber(bottom))
+		c.Layers = append(c.Layers, hangBars(refused, bottom)...)
 	}
 	return c
 }
@@ -154,10 +162,10 @@ func axisTop(n int64) int64 {
 
 // stackBars returns one layer for each message state. Failed messages form the bottom layer,
 // where the bars are easiest to compare.
-func stackBars(bars []journal.Sums, top int64) (layers []barLayer) {
+func stackBars(bars []tally, top int64) (layers []barLayer) {
 	edges := make([]float64, len(bars))
-	for _, name := range []string{journal.StateFailed, journal.StateUnknown, journal.StateDelivered, journal.StateCancelled, journal.StateOpen} {
-		count := func(bar int) int64 { return countInState(bars[bar], name) }
+	for _, name := range []string{journal.StateFailed, stateKept, journal.StateUnknown, journal.StateDelivered, journal.StateCancelled, journal.StateOpen} {
+		count := func(bar int) int64 { return bars[bar].countOf(name) }
 		layers = append(layers, barLayer{stateFills[name], layerPath(edges, count, -barChartHeight/float64(top))})
 	}
 	return layers

@@ -223,7 +223,7 @@ func TestVerdicts(t *testing.T) {
 		{"a removed account", "/ /accounts", site{refused: removed}, []string{"/accounts/gone/refused", "!/texts", `!/accounts/gone"`}},
 		{"a problem about refusals", "/ /accounts/a", site{problems: problemsNamed("AccountRefused"), refused: refusalsOf("no_template")}, []string{"Main reason: No template", "/accounts/a/texts"}},
 		{"its refusals are older", "/ /accounts/a", site{problems: problemsNamed("AccountRefused")}, []string{"/accounts/a/refused"}},
-		{"many kept texts", "/ /accounts/a", site{problems: problemsNamed("AccountRefused", "TextsKept")}, []string{"verdict bad", "/accounts/a/kept"}},
+		{"many kept texts", "/ /accounts/a", site{problems: problemsNamed("TextsUnsent")}, []string{"verdict bad", "/accounts/a/kept"}},
 		{"a throttled client", "/ /accounts/a", site{problems: problemsNamed("AccountThrottled"), refused: refusalsOf("rate")}, []string{"verdict warn", "#limits"}},
 		{"throttled beside a warning", "/ /accounts/a", site{problems: problemsNamed("AccountThrottled", "TextsKept")}, []string{"/accounts/a/kept"}},
 		{"throttled by a quota", "/ /accounts/a", site{problems: problemsNamed("AccountThrottled"), refused: refusalsOf("daily_quota")}, []string{"verdict bad", "Raise the limit"}},

@@ -2,7 +2,7 @@ package nodetest
 
 import (
 	"fmt"
-	"net/http"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -102,35 +102,46 @@ func TestKeptTextsAreOneLineOfTheOverview(t *testing.T) {
 		for i := range 30 {
 			esme.MustSubmit(keptPhone(i), shippedText(i))
 		}
-		awaitProblem(s, "AccountRefused", "otp")
-		_, problems := s.admin(http.MethodGet, "/v1/problems")
-		wantTexts(t, problems, "SmppbridgeTextsKept", "they were kept or refused")
-		c.browse(200, "/").shows(`class="verdict bad"`, "wait to be sent: 30.", "Also: otp: many", "!match no template")
+		awaitProblem(s, "TextsUnsent", "otp")
+		c.browse(200, "/").shows(`class="verdict bad"`, "30 kept texts wait", "!still wait to be sent", "!match no template")
 
 		esme.submit(Phone, fmt.Sprint("另一种验证码", 482913))
 		time.Sleep(15 * time.Second)
-		c.browse(200, "/").shows("wait to be sent: 30.", "Only the client can submit")
+		c.browse(200, "/").shows("30 kept texts wait", "1 submit was")
 	})
 }
 
-// A long text with a code is neither kept nor refused, so it has no line of its own.
-func TestKeptTextHidesNoLostCodes(t *testing.T) {
+func TestKeptTextsHaveTheirOwnFigure(t *testing.T) {
 	InFakeTime(t, func(t *testing.T) {
 		s := StartSystem(t)
 		s.keepUnmatched()
 		c, esme := userAt(t, s.HTTPAddr.String()), s.Bind("otp", smpp.Transmitter)
-		esme.MustSubmit(keptPhone(90), emergency)
-		for i := range 12 {
-			time.Sleep(time.Second) // The last long text fails first, so the failures are not in a row.
-			esme.MustSubmit(keptPhone(i), markedText)
-			for seq, part := range []string{"另一种验证码", fmt.Sprint(482913 + i)} {
-				esme.MustSubmit(keptPhone(i), part, func(m *smpp.SubmitSM) {
-					m.ESMClass = smpp.ESMClassUDHI
-					m.ShortMessage = string(smpp.Concat{Ref: 9, Total: 2, Seq: byte(seq + 1)}.AppendUDH(nil)) + m.ShortMessage
-				})
+		figure := regexp.MustCompile(`data-figure="(\w+)".*?</dt><dd[^>]*>(?:<a [^>]*>)?(\d+)`)
+		wantFigures := func(page, want, rate string) {
+			t.Helper()
+			time.Sleep(15 * time.Second)
+			s.importAll()
+			shown := c.browse(200, page)
+			var got []string
+			for _, match := range figure.FindAllStringSubmatch(shown.html, -1) {
+				got = append(got, match[1]+"="+match[2])
 			}
+			Want(t, "figures of "+page, strings.Join(got, " "), want+" open=0 refused=0")
+			shown.shows("delivery rate "+rate, "!50.0%")
 		}
-		awaitProblem(s, "AccountRefused", "otp")
-		c.browse(200, "/").shows("wait to be sent: 1.", "long texts were accepted but not sent", "never kept")
+		esme.MustSubmit(keptPhone(0), shippedText(0))
+		submitLong(esme, keptPhone(1), shippedText(1))
+		time.Sleep(15 * time.Second)
+		addShippedTemplate(c).submit(200, "Send 2")
+		wantFigures("/", "accepted=4 delivered=2 failed=0 kept=2", "100.0%")
+		wantFigures("/accounts/otp", "accepted=4 delivered=2 failed=0 kept=2", "100.0%")
+
+		// These failures also have err 031: one of an account without the key, and three that the provider refuses.
+		submitLong(s.Bind("narrow", smpp.Transmitter), keptPhone(2), "没有模板，"+strings.Repeat("长", 40))
+		s.fault(aliyunsim.Fault{Kind: aliyunsim.FaultBusiness, Code: "isv.SMS_TEMPLATE_ILLEGAL"})
+		for i := range 3 {
+			esme.MustSubmit(keptPhone(3+i), shippedText(3+i))
+		}
+		wantFigures("/", "accepted=8 delivered=2 failed=4 kept=2", "33.3%")
 	})
 }

@@ -22,6 +22,16 @@ func shippedText(i int) string {
 }
 func keptPhone(i int) string { return fmt.Sprint(13900000000 + i) }
 
+// submitLong submits a text in two parts. The first ends with the first comma.
+func submitLong(esme *client, phone, text string) {
+	for seq, part := range strings.SplitAfterN(text, "，", 2) {
+		esme.MustSubmit(phone, part, func(m *smpp.SubmitSM) {
+			m.ESMClass = smpp.ESMClassUDHI
+			m.ShortMessage = string(smpp.Concat{Ref: 9, Total: 2, Seq: byte(seq + 1)}.AppendUDH(nil)) + m.ShortMessage
+		})
+	}
+}
+
 func addShippedTemplate(c userClient) browsedPage {
 	return c.browse(200, "/accounts/otp/texts/add", "template", "SMS_100000002", "kind.name", "name", "kind.order", "alnum")
 }
@@ -47,7 +57,7 @@ func TestConsoleKeepsTextsAndSendsThem(t *testing.T) {
 		}
 		c.browse(200, texts).shows("The sample has 12 texts")
 		_, metrics := s.admin(http.MethodGet, "/metrics")
-		Want(t, "they count as refused", strings.Contains(metrics, `recent_failures{account="otp",kind="submit"} 12`), true)
+		Want(t, "they count as refused", strings.Contains(metrics, `recent_failures{account="otp",kind="submit"}`), false)
 		Want(t, "they count as failed", strings.Contains(metrics, `recent_failures{account="otp",kind="message"}`), false)
 		c.browse(200, kept).shows(`data-unsent="12" data-matching="0"`, "no template has this wording")
 
@@ -85,12 +95,7 @@ func TestKeptTextsSurviveKilledLeader(t *testing.T) {
 			esme.MustSubmit(keptPhone(i), shippedText(i))
 			return
 		}
-		for seq, part := range strings.SplitAfterN(shippedText(i), "，", 2) {
-			esme.MustSubmit(keptPhone(i), part, func(m *smpp.SubmitSM) {
-				m.ESMClass = smpp.ESMClassUDHI
-				m.ShortMessage = string(smpp.Concat{Ref: 9, Total: 2, Seq: byte(seq + 1)}.AppendUDH(nil)) + m.ShortMessage
-			})
-		}
+		submitLong(esme, keptPhone(i), shippedText(i))
 	}
 	send := func(s *System, q adminapi.KeptRequest) (adminapi.Kept, error) {
 		return adminapi.SendKept.Call(t.Context(), adminapi.Client{Addr: s.HTTPAddr.String()}, q, nil, "otp")
@@ -187,7 +192,7 @@ func TestCMPPKeepsTexts(t *testing.T) {
 			}
 			phones = append(phones, group...)
 		}
-		s.shows("/metrics", `recent_failures{account="a",kind="submit"} 8`, `kept_texts{account="a"} 8`)
+		s.shows("/metrics", `kept_texts_untried{account="a"} 8`, `kept_texts{account="a"} 8`)
 		added := userAt(t, s.HTTPAddr.String()).browse(200, "/accounts/a/texts/add", "template", "SMS_100000002", "kind.name", "name", "kind.order", "alnum")
 		added.submit(200, "Send 8").shows("8 kept texts are queued")
 		wantSMS(s, len(phones))

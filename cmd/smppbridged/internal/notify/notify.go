@@ -5,6 +5,7 @@
 // leader goes on where the old one stopped. A post can be repeated if its answer is lost.
 //
 //	notify.go      decides what to post
+//	backlog.go     decides what to post when a backlog ends
 //	daily.go       makes the daily post, from any member
 //	daily_text.go  collects its figures
 //	daily_silent.go finds the accounts that have stopped sending
@@ -224,8 +225,12 @@ type change struct {
 	text string // for the group
 }
 
-// keyOf returns a problem's key in the registry: its kind, its object, and the alert's name.
-func keyOf(p adminapi.Problem) string { return p.Kind + "/" + p.Object + "/" + p.Name }
+// keyOf returns a problem's key in the registry: its kind, its object, the alert's name, and any variant.
+func keyOf(p adminapi.Problem) string {
+	return strings.TrimSuffix(p.Kind+"/"+p.Object+"/"+p.Name+variantMark+p.Variant, variantMark)
+}
+
+const variantMark = "#"
 
 // objectOf returns the part of a key before the alert's name.
 func objectOf(key string) string { return key[:strings.LastIndexByte(key, '/')+1] }
@@ -237,7 +242,7 @@ func (t *term) started(list adminapi.Problems) (changes []change) {
 			continue
 		}
 		key, words := keyOf(p), "notify.started"
-		if known := t.known[key]; known != nil {
+		if known := t.known[key]; known != nil && known.extent != emptied {
 			if p.Extent <= known.extent {
 				t.watchShrinking(key, p.Extent)
 				continue
@@ -278,7 +283,8 @@ func (t *term) ended(list adminapi.Problems) (changes []change) {
 	}
 	for _, p := range list.Problems {
 		if key := keyOf(p); p.Severity == adminapi.SeveritySerious {
-			listed[key], listed[objectOf(key)] = true, p.Kind == adminapi.KindNode || p.Kind == adminapi.KindRoute
+			listed[key] = true
+			listed[objectOf(key)] = p.Kind == adminapi.KindNode || p.Kind == adminapi.KindRoute
 			symptoms[alerts.Of(p.Name).Symptom] = true
 		}
 	}
@@ -288,22 +294,33 @@ func (t *term) ended(list adminapi.Problems) (changes []change) {
 		}
 	}
 	for _, key := range slices.Sorted(maps.Keys(t.known)) {
-		known, alert := t.known[key], alerts.Of(strings.TrimPrefix(key, objectOf(key)))
+		known := t.known[key]
+		name, variant, _ := strings.Cut(strings.TrimPrefix(key, objectOf(key)), variantMark)
+		alert := alerts.Of(name)
 		if listed[key] {
 			known.recovered = time.Time{}
 		}
 		proven := !known.recovered.IsZero()
-		if known.absent++; listed[key] || symptoms[alert.Name] || listed[objectOf(key)] && !proven {
+		mayBeHidden := symptoms[alert.Name] || listed[objectOf(key)] && !proven
+		if listed[key] || mayBeHidden {
 			known.absent = 0
+			continue
 		}
+		known.absent++
+		isBacklog := alert.Remainder != "" && variant == ""
+		ended := change{key: key, text: t.words.Text("notify.ended", known.sentence)}
 		switch {
+		case isBacklog:
+			if t.endBacklog(key, alert, list) {
+				changes = append(changes, ended)
+			}
 		case proven && known.absent >= recoveredAfter:
 			changes = append(changes, change{key: key, text: t.words.Text("notify.recovered", known.sentence, wording.MinuteOnDay(known.recovered, list.At))})
 		case known.absent < absentAfter || t.rounds < settledAfter:
 		case alert.Lasts():
 			t.note(change{key: key})
 		default:
-			changes = append(changes, change{key: key, text: t.words.Text("notify.ended", known.sentence)})
+			changes = append(changes, ended)
 		}
 	}
 	return changes
@@ -337,7 +354,7 @@ func (t *term) save(ctx context.Context) error {
 		sentence, extent := store.PutItem{Space: space, Key: key}, store.PutItem{Space: extentSpace, Key: key}
 		if known := t.known[key]; known != nil {
 			sentence.Value = []byte(known.sentence)
-			if known.extent > 0 {
+			if known.extent != 0 {
 				extent.Value = []byte(strconv.Itoa(known.extent))
 			}
 		}

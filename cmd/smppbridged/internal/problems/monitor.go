@@ -176,8 +176,10 @@ func combine(r *alerts.Condition, readings []reading, nodes int) (list []finding
 	totals, lowest := map[string]reading{}, math.Inf(1)
 	for _, x := range readings {
 		t := totals[x.Object]
-		t.Value, t.Base = total(r.Value, t.Value, x.Value), total(r.Base, t.Base, x.Base)
-		totals[x.Object], lowest = t, min(lowest, x.Value)
+		t.Value = total(r.Value, t.Value, x.Value)
+		t.Base = total(r.Base, t.Base, x.Base)
+		totals[x.Object] = t
+		lowest = min(lowest, x.Value)
 	}
 	for object, t := range totals {
 		isLowest := len(readings) >= nodes && t.Value == lowest
@@ -187,7 +189,11 @@ func combine(r *alerts.Condition, readings []reading, nodes int) (list []finding
 		if r.Test == alerts.ShareAbove {
 			t.Value /= t.Base
 		}
-		list = append(list, finding{Problem: r.ProblemWithBase(object, t.Value, t.Base, time.Time{}), id: findingID{r, object}, rule: r})
+		f := finding{Problem: r.ProblemWithBase(object, t.Value, t.Base, time.Time{}), id: findingID{r, object}, rule: r}
+		if r.HasEventTime() && t.Base > 0 {
+			f.failed = time.Unix(int64(t.Base), 0).UTC()
+		}
+		list = append(list, f)
 	}
 	return list
 }

@@ -85,7 +85,9 @@ func (m *Monitor) offerChanges() {
 		}
 	}
 	for id, f := range open {
-		if stored, ok := m.stored[id]; !ok || f.failed.Sub(stored.failed) > rewriteAfter {
+		stored, isStored := m.stored[id]
+		hasMoreEvents := f.rule.HasEventTime() && f.Value > stored.Value
+		if !isStored || hasMoreEvents || f.failed.Sub(stored.failed) > rewriteAfter {
 			outdated[f.key()] = true
 		}
 	}

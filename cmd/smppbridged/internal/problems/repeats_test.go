@@ -21,7 +21,8 @@ func countsOnce(m alerts.Measure) bool {
 	if m.Metric == "bridge_recent_failures" {
 		return slices.Contains(strings.Fields("new_submit overload text long_text new_message message_row phone lost lost_row row_phones window"), m.Filters[0].Pattern)
 	}
-	return m.Metric == "bridge_route_failed_calls" || m.Metric == "bridge_unreported_phones"
+	isOfKeptTexts := strings.HasPrefix(m.Metric, "bridge_kept_texts") // They leave out duplicates.
+	return isOfKeptTexts || m.Metric == "bridge_route_failed_calls" || m.Metric == "bridge_unreported_phones"
 }
 
 func TestOneFailureIsNoOutage(t *testing.T) {

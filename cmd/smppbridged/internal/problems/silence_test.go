@@ -19,7 +19,7 @@ var endsUnproven = map[alerts.Ending][]string{
 	alerts.WithState: {
 		"NodeDown/", "NoLeader/", "LinkMissing/", "OutOfTouch/", "StatesDiffer/", "DiskNearlyFull/", "DiskFull/",
 		"ClusterCertificateExpires/", "CertificateExpires/", "AdminCertificateExpires/", "HTTPCertificateExpires/",
-		"QueueFails/", "BudgetSpent/", "TemplateWithdrawn/", "TemplateVariablesDiffer/", "UpstreamUnbound/",
+		"QueueFails/", "BudgetSpent/", "TextsUnsent/", "TemplateWithdrawn/", "TemplateVariablesDiffer/", "UpstreamUnbound/",
 	},
 }
 
@@ -191,6 +191,9 @@ func (s *stage) checkLasting(c *alerts.Condition) {
 	}
 	s.judge("a day after the last failure", "a", c, isAbsent)
 
+	if c.Ends == alerts.AfterADay {
+		return // It has no recovery.
+	}
 	s.restart()
 	fallSilent()
 	s.prove(c)

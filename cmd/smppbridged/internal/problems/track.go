@@ -17,7 +17,8 @@ func (m *Monitor) track(found []finding, e evidence, now time.Time) {
 	for _, f := range found {
 		holds[f.id] = true
 	}
-	active, earlier := m.kept(holds, e, now), byProblem(m.active)
+	active := m.kept(holds, e, now)
+	earlier := byProblem(m.active)
 	for _, f := range found {
 		before := m.active[f.id]
 		if f.rule.Partly != nil {
@@ -27,14 +28,20 @@ func (m *Monitor) track(found []finding, e evidence, now time.Time) {
 				if active[f.id].Severity == adminapi.SeveritySerious {
 					continue // It is listed as recovered.
 				}
-				f.Problem, f.rule = f.rule.Partly.Problem(f.Object, f.Value, f.Since), f.rule.Partly
+				f.rule = f.rule.Partly
+				f.Problem = f.rule.Problem(f.Object, f.Value, f.Since)
 			}
 		}
 		if before.isOpen() && before.Severity == f.Severity {
-			f.Since, f.raised, f.attempted = cmp.Or(f.Since, before.Since), before.raised, before.attempted
+			f.Since = cmp.Or(f.Since, before.Since)
+			f.raised = before.raised
+			f.attempted = before.attempted
 		}
-		f.Since, f.seen, f.failed = cmp.Or(f.Since, startOfEqual(f, earlier[f.key()]), now).UTC(), now, now
-		if f = e.noteFailure(f); f.rule.Ends == alerts.WithSuccess && f.rule.Value.Window == 0 {
+		f.Since = cmp.Or(f.Since, startOfEqual(f, earlier[f.key()]), now).UTC()
+		f.seen = now
+		f.failed = cmp.Or(f.failed, now)
+		f = e.noteFailure(f)
+		if f.rule.Ends == alerts.WithSuccess && f.rule.Value.Window == 0 {
 			f.failed = cmp.Or(f.attempted, now)
 		}
 		f.Pending = now.Sub(f.Since) < f.rule.Wait
@@ -84,14 +91,15 @@ func (m *Monitor) kept(holds map[findingID]bool, e evidence, now time.Time) map[
 }
 
 // hideEffects marks the problems that another one explains. A cause that only lasts explains nothing,
-// so that it hides no later problem.
+// so that it hides no later problem. But one about past events explains them for its whole day.
 func (m *Monitor) hideEffects(found []finding, now time.Time) {
 	holds, acute := map[problemKey]bool{}, map[problemKey]bool{}
 	for _, f := range found {
 		holds[f.key()] = true
 	}
 	for _, f := range m.active {
-		if f.Severity == adminapi.SeveritySerious && f.isOpen() && now.Sub(f.seen) <= f.rule.Keep {
+		explains := now.Sub(f.seen) <= f.rule.Keep || f.rule.Ends == alerts.AfterADay
+		if f.Severity == adminapi.SeveritySerious && f.isOpen() && explains {
 			acute[f.key()] = true
 		}
 	}
@@ -135,9 +143,6 @@ func (m *Monitor) problems(now time.Time) (open, recovered []adminapi.Problem) {
 		if first.hidden {
 			continue
 		}
-		if alerts.Of(first.Name).CountsKept && m.keepsTexts(first.Object) {
-			first.Problem, last.Problem = first.rule.WhileKeeping(first.Problem), last.rule.WhileKeeping(last.Problem)
-		}
 		if first.isOpen() {
 			if !first.seen.Equal(now) {
 				first.Problem = first.rule.Quieted(first.Problem)
@@ -151,11 +156,6 @@ func (m *Monitor) problems(now time.Time) (open, recovered []adminapi.Problem) {
 	slices.SortFunc(open, byWeight)
 	slices.SortFunc(recovered, byWeight)
 	return open, recovered
-}
-
-func (m *Monitor) keepsTexts(account string) bool {
-	p := m.opts.Policy()
-	return p != nil && slices.ContainsFunc(p.Accounts, func(a configs.Account) bool { return a.KeepUnmatched && a.SystemID == account })
 }
 
 // among returns the problem that f describes. Each further value of its rule's label enlarges it.

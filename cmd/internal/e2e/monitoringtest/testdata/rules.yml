@@ -5,7 +5,9 @@ tests:
     interval: 1m
     input_series:
       - {series: 'smppbridge_bridge_submits_total{account="a",status="ESME_ROK"}', values: 0+30x20}
-      - {series: 'smppbridge_bridge_unmatched_total{account="a"}', values: 0+10x20}
+      - {series: 'smppbridge_bridge_refused_texts_total{account="a"}', values: 0+10x20}
+      - {series: 'smppbridge_bridge_submits_total{account="keeps",status="ESME_ROK"}', values: 0+30x20}
+      - {series: 'smppbridge_bridge_unmatched_total{account="keeps"}', values: 0+10x20}
     promql_expr_test:
       - expr: count(ALERTS{alertname="SmppbridgeTextsUnmatched",alertstate="firing"})
         eval_time: 20m
@@ -69,6 +71,46 @@ tests:
       - expr: count by (account) (ALERTS{alertname="SmppbridgeMessagesFail",alertstate="firing"})
         eval_time: 9m
         exp_samples: [{labels: '{account="b"}', value: 1}, {labels: '{account="c"}', value: 1}]
+  - name: five phones in a row, and four
+    interval: 1m
+    input_series:
+      - {series: 'smppbridge_bridge_recent_failures{account="a",kind="row_phones"}', values: 5x5}
+      - {series: 'smppbridge_bridge_recent_failures{account="b",kind="row_phones"}', values: 4x5}
+    promql_expr_test:
+      - expr: count by (account) (ALERTS{alertname="SmppbridgeMessagesFail",alertstate="firing"})
+        eval_time: 4m
+        exp_samples: [{labels: '{account="a"}', value: 1}]
+  - name: ten kept texts of a wait until they are sent; two nodes see the same nine of b
+    interval: 1m
+    input_series:
+      - {series: 'smppbridge_bridge_kept_texts_untried{account="a"}', values: 10x5 0x5}
+      - {series: 'smppbridge_bridge_kept_texts_untried{account="b",instance="1"}', values: 9x10}
+      - {series: 'smppbridge_bridge_kept_texts_untried{account="b",instance="2"}', values: 9x10}
+    alert_rule_test:
+      - alertname: SmppbridgeTextsUnsent
+        eval_time: 4m
+        exp_alerts:
+          - exp_labels: {account: a, severity: page}
+            exp_annotations: {summary: '10 kept texts of a wait, and nobody has sent them.', runbook: 'configs/RUNBOOK.md#texts-unsent'}
+      - alertname: SmppbridgeTextsUnsent
+        eval_time: 8m
+  - name: lost kept texts are named for a day, although a restart forgets them; the copies of b have failed
+    interval: 1m
+    input_series:
+      - {series: 'smppbridge_bridge_kept_texts_lost{account="a",tried="no"}', values: 10x30}
+      - {series: 'smppbridge_bridge_kept_texts_loss_timestamp_seconds{account="a",tried="no"}', values: 1x30}
+      - {series: 'smppbridge_bridge_kept_texts_lost{account="b",tried="yes"}', values: 12x30}
+      - {series: 'smppbridge_bridge_kept_texts_loss_timestamp_seconds{account="b",tried="yes"}', values: 1x30}
+    promql_expr_test:
+      - expr: count by (account, severity) (ALERTS{texts="lost",alertstate="firing"})
+        eval_time: 23h59m
+        exp_samples:
+          - {labels: '{account="a",severity="page"}', value: 1}
+          - {labels: '{account="a",severity="warn"}', value: 1}
+          - {labels: '{account="b",severity="warn"}', value: 1}
+      - expr: count(ALERTS{texts="lost"})
+        eval_time: 24h2m
+        exp_samples: []
   - name: half of the reports lack, then most, then all
     interval: 1m
     input_series:

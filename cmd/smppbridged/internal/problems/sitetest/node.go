@@ -142,7 +142,7 @@ func (n *Node) Play(e Event) {
 		n.refuse("ESME_RINVDSTADR", e)
 	case BadText, OneBadText:
 		n.refuse("ESME_RINVDFTMSGID", e)
-		n.series["bridge_unmatched_total"+account+" reason=no_template"]++
+		n.series["bridge_refused_texts_total"+account]++
 		if e == BadText || failures(n.failed["text"]) == 0 || !n.textCounted {
 			n.note("text", true, 200)
 			n.textCounted = n.textCounted || e == OneBadText
@@ -150,7 +150,7 @@ func (n *Node) Play(e Event) {
 	case BadLongText:
 		n.accept()
 		n.accept()
-		n.series["bridge_unmatched_total"+account+" reason=no_template"]++
+		n.series["bridge_refused_texts_total"+account]++
 		n.series["bridge_results_total"+account+" state=failed error=031"]++
 		n.note("submit", true, 100)
 		n.note("new_submit", true, 100)
