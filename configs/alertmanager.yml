@@ -12,8 +12,9 @@ route:
 inhibit_rules:
   - {source_matchers: [cause="cluster"], target_matchers: ['follows=~".*cluster.*"'], equal: [cluster]}
   - {source_matchers: [cause="node"], target_matchers: ['follows=~".*node.*"'], equal: [cluster]}
-  - {source_matchers: [cause="account"], target_matchers: ['follows=~".*account.*"'], equal: [cluster, route]}
   # Each of these causes has two rules, so that it does not hide the alerts of another route, template or node.
+  - {source_matchers: [cause="account"], target_matchers: ['follows=~".*account.*"', route=""], equal: [cluster]}
+  - {source_matchers: [cause="account"], target_matchers: ['follows=~".*account.*"'], equal: [cluster, route]}
   - {source_matchers: [cause="api"], target_matchers: ['follows=~".*api.*"', route=""], equal: [cluster]}
   - {source_matchers: [cause="api"], target_matchers: ['follows=~".*api.*"'], equal: [cluster, route]}
   - {source_matchers: [cause="template"], target_matchers: ['follows=~".*template.*"', template=""], equal: [cluster]}

@@ -501,7 +501,7 @@ groups:
         # A one-time code lives for five minutes.
         expr: max(smppbridge_bridge_queue_oldest_seconds) > 60 or max(smppbridge_bridge_paused_oldest_seconds) > 60
         for: 2m
-        labels: {severity: page, follows: api template cluster}
+        labels: {severity: page, follows: api account template cluster}
         annotations:
           summary: The oldest message that should have been sent waits for {{ $value | humanizeDuration }}.
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#messages-wait'
@@ -726,7 +726,7 @@ groups:
           unless on (queue) sum by (queue) (increase(smppbridge_aliyun_queue_requests_total{request="receive",result="ok"}[15m])) > 0
           or max by (queue) (smppbridge_aliyun_queue_failing) > 0
         for: 10m
-        labels: {severity: page}
+        labels: {severity: page, follows: api}
         annotations:
           summary: The message queue {{ $labels.queue }} cannot be read.
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#queue-fails'

@@ -8,6 +8,7 @@
 //
 //	alerts.go      an entry, and the list of all
 //	condition.go   a condition for the node, and the problem that it raises
+//	fold.go        the order for people: a cause, and its effects beneath it
 //	prometheus.go  a rule for Prometheus, and the text of alerts.yml
 //
 // Each other file has the entries of one subject.

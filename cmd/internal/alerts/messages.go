@@ -24,7 +24,7 @@ var messageAlerts = []*Alert{{
 		Note:    "A one-time code lives for five minutes.",
 		Expr:    `max(smppbridge_bridge_queue_oldest_seconds) > 60 or max(smppbridge_bridge_paused_oldest_seconds) > 60`,
 		Summary: "The oldest message that should have been sent waits for {{ $value | humanizeDuration }}.",
-		Follows: "api template cluster",
+		Follows: "api account template cluster",
 	},
 }, {
 	Name: "MessagesFail", About: adminapi.KindAccount, Serious: true, Wait: 2 * time.Minute,

@@ -14,7 +14,7 @@ type Rule struct {
 	Expr    string
 	Summary string
 	// Cause and Follows are labels. Alertmanager suppresses an alert while another alert's cause is
-	// among the words that it follows.
+	// among the words that it follows. [CauseFirst] folds such problems.
 	Cause, Follows string
 }
 

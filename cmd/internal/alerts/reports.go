@@ -126,6 +126,7 @@ var reportAlerts = []*Alert{{
 			unless on (queue) sum by (queue) (increase(smppbridge_aliyun_queue_requests_total{request="receive",result="ok"}[15m])) > 0
 			or max by (queue) (smppbridge_aliyun_queue_failing) > 0`,
 		Summary: "The message queue {{ $labels.queue }} cannot be read.",
+		Follows: "api",
 	},
 }, {
 	Name:    "ReconcileDiffers",

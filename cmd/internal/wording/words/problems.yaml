@@ -1,6 +1,8 @@
 problems.serious: ["Serious", "严重"]
 problems.warning: ["Warning", "警告"]
 problems.refused: ["Refused", "被拒"]
+problems.effects: ["Probable effects", "可能由此引起"]
+problems.effect: ["probable effect: {1}", "可能由此引起：{1}"]
 problems.details: ["Details", "查看详情"]
 problems.recovered: ["Recovered", "已恢复"]
 problems.recovered_at: ["recovered at {1}", "{1} 恢复"]

@@ -46,7 +46,7 @@ func (v *accountView) withoutTrouble(r *request, own trouble, others problemList
 	case reason != "":
 		answer = r.usedUpVerdict(a.SystemID, reason)
 	case len(others.Rows) > 0:
-		answer = verdict{State: stateNeedsYou, Sentence: r.t("account.gateway"), Detail: others.Rows[0].Sentence}
+		answer = verdict{State: stateNeedsYou, Sentence: r.t("account.gateway"), Detail: others.folded().Rows[0].Sentence}
 		r.suggest(&answer, "cure.overview", "/")
 	case turnedAway.After(own.refused.query.Since):
 		answer = verdict{State: stateNeedsYou, Sentence: r.t("account.turned_away", wording.MinuteOnDay(turnedAway, r.now)), Detail: r.t("account.turned_away.how")}

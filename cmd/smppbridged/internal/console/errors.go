@@ -52,7 +52,7 @@ func (r *request) showError(err error) {
 		r.console.cfg.Log.Error("console page failed", "page", r.Pattern, "err", err)
 		view.Verdict.Detail = r.t("error.log")
 	case status == http.StatusServiceUnavailable && r.caller.Role != adminapi.None:
-		view.Problems.Rows = r.problems().under("/nodes").Rows
+		view.Problems.Rows = r.problems().under("/nodes").folded().Rows
 	}
 	if r.render(page{Template: "error.html", Title: view.Verdict.Sentence, Status: status, View: view}) != nil {
 		http.Error(r.w, view.Verdict.Sentence, status)

@@ -30,6 +30,7 @@ type problemRow struct {
 	Here                    bool   // URL is the page that shows the problem, or is closed to the user
 	Runbook                 string // is empty for refusals, which are no entry of the catalogue
 	Cure                    cure
+	Effects                 problemList // see problemList.folded
 }
 
 // State returns the state that shows the problem's severity.
@@ -105,6 +106,24 @@ func (l problemList) under(path string) problemList {
 func (l problemList) where(keep func(*problemRow) bool) problemList {
 	drop := func(p problemRow) bool { return !keep(&p) }
 	l.Rows, l.Recovered = slices.DeleteFunc(slices.Clone(l.Rows), drop), slices.DeleteFunc(slices.Clone(l.Recovered), drop)
+	return l
+}
+
+// folded puts the serious causes first, and moves their effects into their rows.
+func (l problemList) folded() problemList {
+	var problems []adminapi.Problem
+	for _, row := range l.Rows {
+		problems = append(problems, row.Problem)
+	}
+	var rows []problemRow
+	for _, fold := range alerts.CauseFirst(problems) {
+		row := l.Rows[fold.Lead]
+		for _, i := range fold.Effects {
+			row.Effects.Rows = append(row.Effects.Rows, l.Rows[i])
+		}
+		rows = append(rows, row)
+	}
+	l.Rows = rows
 	return l
 }
 

@@ -28,15 +28,17 @@ func newTrouble(problems problemList, refused refusalCounts) trouble {
 // problemsUnknown reports whether the list of problems may be incomplete.
 func (t trouble) problemsUnknown() bool { return t.problems.Failed || t.problems.Unanswered != "" }
 
-// worst makes a verdict of the first problem, or else of the refusals. It also returns the rest,
-// for the HTML template "problems". Without any trouble, the verdict has no sentence.
+// worst makes a verdict of the first problem and its effects, or else of the refusals. It also returns
+// the rest, for the HTML template "problems". Without any trouble, the verdict has no sentence.
 func (t trouble) worst(r *request) (v verdict, rest problemList) {
 	rest = t.problems
 	rest.Rows = slices.Clone(rest.Rows)
 	for i := range rest.Rows {
 		rest.Rows[i] = t.refine(r, rest.Rows[i])
 	}
-	if refusal, named := t.refusalRow(r, rest.Rows); named {
+	refusal, named := t.refusalRow(r, rest.Rows)
+	rest = rest.folded()
+	if named {
 		at := 0
 		if len(rest.Rows) > 0 && !rest.Rows[0].yields() {
 			at = 1
@@ -48,7 +50,7 @@ func (t trouble) worst(r *request) (v verdict, rest problemList) {
 	}
 	first := rest.Rows[0]
 	rest.Rows = rest.Rows[1:]
-	v = verdict{State: first.State(), Sentence: first.Sentence, Detail: first.NextStep}
+	v = verdict{State: first.State(), Sentence: first.Sentence, Detail: first.NextStep, Effects: first.Effects}
 	r.leadTo(&v, first.Cure.link)
 	if !first.Here && first.URL != first.Cure.URL {
 		v.Links = append(v.Links, link{Label: r.t("problems.details"), URL: first.URL})
@@ -128,18 +130,22 @@ func stopsAccount(p *problemRow) bool {
 func (r *request) judge(own problemList, otherwise verdict) (verdict, problemList) {
 	t := trouble{problems: own}
 	v, rest := t.worst(r)
-	switch {
-	case v.Sentence == "":
-		if v = otherwise; v.State == stateFine && t.problemsUnknown() {
-			v.State = stateWaits
+	if v.Sentence == "" {
+		if otherwise.State == stateFine && t.problemsUnknown() {
+			otherwise.State = stateWaits
 		}
+		return otherwise, rest
+	}
+	first := own.folded().Rows[0]
+	switch {
 	case v.Button != nil || v.Ask != "":
-	case own.Rows[0].Alert.Effect == alerts.Paused: // The cure is on this page.
-		resume := newPausePanel(r, own.Rows[0].Kind, own.Rows[0].Object, &policy.Pause{})
-		resume.Primary, v.Panel = true, &resume.panel
+	case first.Alert.Effect == alerts.Paused: // The cure is on this page.
+		resume := newPausePanel(r, first.Kind, first.Object, &policy.Pause{})
+		resume.Primary = true
+		v.Panel = &resume.panel
 	default: // This page has only the cause, so the runbook is the next step.
-		v.Links = slices.DeleteFunc(v.Links, func(l link) bool { return l.URL == own.Rows[0].Runbook })
-		r.suggest(&v, "cure.runbook", own.Rows[0].Runbook)
+		v.Links = slices.DeleteFunc(v.Links, func(l link) bool { return l.URL == first.Runbook })
+		r.suggest(&v, "cure.runbook", first.Runbook)
 	}
 	return v, rest
 }

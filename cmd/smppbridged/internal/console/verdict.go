@@ -21,13 +21,14 @@ const (
 type verdict struct {
 	State    state
 	Sentence string
-	Detail   string   // the second line
-	Links    []link   // follow Detail
-	Aside    string   // a grey remark after Links, such as a time
-	Lines    []string // further lines
-	Button   *link    // leads to the cure
-	Panel    *panel   // is the cure; set its Primary
-	Ask      string   // replaces the button if the user may not open the cure, and names the person to ask
+	Detail   string      // the second line
+	Links    []link      // follow Detail
+	Aside    string      // a grey remark after Links, such as a time
+	Lines    []string    // further lines
+	Button   *link       // leads to the cure
+	Panel    *panel      // is the cure; set its Primary
+	Ask      string      // replaces the button if the user may not open the cure, and names the person to ask
+	Effects  problemList // the problems that probably follow from this one
 	Checks   []verdictCheck
 	Quiet    bool // the button is not blue, because nothing has to be done
 	IsTitle  bool // the page has no other h1

@@ -295,6 +295,35 @@ func TestFurtherTroubleFollowsTheVerdict(t *testing.T) {
 	wantTexts(t, "another cure on the same page", further(s), "201 submits were refused", "Raise the limit")
 }
 
+func TestCauseLeadsAndFoldsItsEffects(t *testing.T) {
+	effectsOf := regexp.MustCompile(`(?s)<div class="effects">.*?</div>`)
+	further := regexp.MustCompile(`(?s)<ul class="alerts">.*?</ul>`)
+	s := site{problems: problemsNamed("CapReached", "MessagesWait", "QueueFails", "RouteFails", "TemplateBlocked", "TemplateDeliversLess", "MessagesFail")}
+	for _, s.language = range []string{"en", "zh"} {
+		var sentences, steps []string
+		for _, p := range s.problems.Problems {
+			sentence, next := p.In(s.language)
+			sentences = append(sentences, sentence)
+			steps = append(steps, next)
+		}
+		page := s.open(t, "/")
+		wantTexts(t, "the headline", verdictHeader.FindString(page), sentences[3], steps[3])
+		effects := effectsOf.FindString(page)
+		for _, i := range []int{1, 2, 6} {
+			wantTexts(t, "the effects", effects, sentences[i]+"</summary>", steps[i])
+			wantTexts(t, "the other problems", further.FindString(page), "!"+sentences[i])
+		}
+		wantTexts(t, "no effects", effects, "!"+sentences[0], "!"+sentences[4], "!"+sentences[5])
+		wantTexts(t, "the other problems", further.FindString(page), sentences[0], sentences[4], sentences[5]+"</summary>")
+
+		routes := verdictHeader.FindString(s.open(t, "/routes"))
+		wantTexts(t, "the routes", routes, sentences[3], `big" href="`+runbookURL(alerts.Of("RouteFails")))
+		wantTexts(t, "an effect on its own page", verdictHeader.FindString(s.open(t, "/accounts/a")), sentences[6])
+	}
+	s = site{problems: problemsNamed("MessagesWait", "RouteFails")}
+	wantTexts(t, "an account that may be affected", verdictHeader.FindString(s.open(t, "/accounts/a")), "Route r")
+}
+
 func TestOnlyAProblemColoursAFigure(t *testing.T) {
 	slow := site{answers: map[string]string{"/v1/messages/count": `{"total":{"accepted":1,"ended":1,"delivered":1,"seconds":600}}`}}
 	figures := regexp.MustCompile(`(?s)<dl class="figs sum">.*?</dl>`).FindString(slow.open(t, "/"))

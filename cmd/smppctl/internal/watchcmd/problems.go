@@ -59,38 +59,83 @@ func printClusterProblems(cmd *cobra.Command, a *adminapi.Problems) error {
 		_, err := fmt.Fprintln(out, cli.Translate(cmd, "smppctl.no_problems"))
 		return err
 	}
-	words := wording.Languages()[cli.English] // Scripts read the columns, also with --lang.
 	if cli.IsTerminal(out) {
-		words = cli.TerminalLanguage(cmd)
+		return printCauseFirst(cmd, a)
 	}
-	table := cli.NewTableIn(out, words)
-	table.Rowf("SEVERITY\tFOR\tALERT\tPROBLEM")
+	table := newProblemTable(cmd, wording.Languages()[cli.English], a.At) // Scripts read the columns, also with --lang.
 	for _, p := range a.Problems {
-		lasted := a.At.Sub(p.Since).Round(time.Second).String()
-		if p.Pending {
-			lasted += words.Sprintf(" (pending)")
-		}
-		sentence, _ := p.In(cli.LanguageOf(cmd))
-		table.Rowf("%s\t%s\t%s\t%s", words.Label("problems.", p.Severity), lasted, p.Name, sentence)
+		table.add(p, false)
 	}
 	return table.Flush()
 }
 
+// printCauseFirst prints each cause with its effects beneath it.
+func printCauseFirst(cmd *cobra.Command, a *adminapi.Problems) error {
+	table := newProblemTable(cmd, cli.TerminalLanguage(cmd), a.At)
+	for _, fold := range alerts.CauseFirst(a.Problems) {
+		table.add(a.Problems[fold.Lead], false)
+		for _, i := range fold.Effects {
+			table.add(a.Problems[i], true)
+		}
+	}
+	return table.Flush()
+}
+
+type problemTable struct {
+	*cli.Table
+	language string // of the sentences
+	now      time.Time
+}
+
+func newProblemTable(cmd *cobra.Command, words *wording.Language, now time.Time) problemTable {
+	table := cli.NewTableIn(cmd.OutOrStdout(), words)
+	table.Rowf("SEVERITY\tFOR\tALERT\tPROBLEM")
+	return problemTable{table, cli.LanguageOf(cmd), now}
+}
+
+func (t problemTable) add(p adminapi.Problem, isEffect bool) {
+	severity := t.Words.Label("problems.", p.Severity)
+	sentence, _ := p.In(t.language)
+	if isEffect {
+		severity = "  " + severity
+		sentence = t.Words.Text("problems.effect", sentence)
+	}
+	lasted := t.now.Sub(p.Since).Round(time.Second).String()
+	if p.Pending {
+		lasted += t.Words.Sprintf(" (pending)")
+	}
+	t.Rowf("%s\t%s\t%s\t%s", severity, lasted, p.Name, sentence)
+}
+
 // printRunbookLinks prints the next step and one link for each alert, if the output is a terminal.
+// Effects come last, and get only the link.
 func printRunbookLinks(cmd *cobra.Command, node adminapi.Client, problems []adminapi.Problem) error {
 	if len(problems) == 0 || !cli.IsTerminal(cmd.OutOrStdout()) {
 		return nil
 	}
-	table, listed := cli.NewTable(cmd.OutOrStdout()), map[string]bool{}
+	language := cli.LanguageOf(cmd)
+	table := cli.NewTable(cmd.OutOrStdout())
 	table.Rowf("\n%s", cli.Translate(cmd, "problems.runbook"))
-	for _, p := range problems {
-		if !listed[p.Name] {
-			listed[p.Name] = true
-			table.Rowf("  %s\t%s", p.Name, runbookLink(node, alerts.Of(p.Name), cli.LanguageOf(cmd)))
-			if _, next := p.In(cli.LanguageOf(cmd)); next != "" { // An older node has none.
-				table.Rowf("  \t%s", next)
-			}
+	listed := map[string]bool{}
+	add := func(name, next string) {
+		if listed[name] {
+			return
 		}
+		listed[name] = true
+		table.Rowf("  %s\t%s", name, runbookLink(node, alerts.Of(name), language))
+		if next != "" { // An older node has none.
+			table.Rowf("  \t%s", next)
+		}
+	}
+	var effects []int
+	for _, fold := range alerts.CauseFirst(problems) {
+		p := problems[fold.Lead]
+		_, next := p.In(language)
+		add(p.Name, next)
+		effects = append(effects, fold.Effects...)
+	}
+	for _, i := range effects {
+		add(problems[i].Name, "")
 	}
 	return table.Flush()
 }
