@@ -23,6 +23,16 @@ func (r *chineseReader) readDailyCommands() {
 	if out := r.run("problems --lang zh"); !strings.Contains(out, "serious") {
 		r.t.Errorf("problems in a pipe = %q, want the released columns", out)
 	}
+	r.readAll("kept --help", "kept list --help", "kept discard --help", "audit")
+	for args, heads := range map[string][2]string{"find": {"受理时间", "MESSAGE_ID"}, "find --refused": {"拒绝时间", "REFUSED"}, "audit": {"修改策略", "ACTION"}} {
+		chinese, english := heads[0], heads[1]
+		if out, _ := r.tryOnTerminal(args + " --lang zh"); !strings.Contains(out, chinese) || strings.Contains(out, english) {
+			r.t.Errorf("%s = %q, want %s instead of %s", args, out, chinese, english)
+		}
+		if out := r.run(args + " --lang zh"); strings.Contains(out, chinese) || !strings.Contains(out, english) {
+			r.t.Errorf("%s in a pipe = %q, want the released output", args, out)
+		}
+	}
 	if out, _ := r.output("compare --lang zh"); !strings.Contains(out, "\n受理时间 ") {
 		r.t.Errorf("compare = %q, want its period in one language", out)
 	}

@@ -13,10 +13,10 @@ import (
 	"smppbridge/cmd/smppctl/internal/cli"
 )
 
-// translatedCommands returns the commands whose help exists in Chinese: "send", "resend", the daily
-// commands, and the whole groups of these.
+// translatedCommands returns the commands whose help exists in Chinese: "send", "resend", "kept", the
+// daily commands, and the whole groups of these.
 func translatedCommands(root *cobra.Command) (commands []*cobra.Command) {
-	names := []string{"send", "resend"}
+	names := []string{"send", "resend", "kept"}
 	for _, example := range dailyCommands {
 		names = append(names, strings.Fields(example)[0])
 	}

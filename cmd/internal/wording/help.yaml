@@ -189,6 +189,20 @@
 'signature for texts that have none (default: the first that the carriers have registered)': '内容不带签名时所用的签名（默认：第一个已在运营商报备的）'
 'ask no questions': '不再询问'
 
+# kept
+'List or discard the kept texts that still wait': '查看或丢弃待处理的暂存短信'
+'List an account''s kept texts that still wait, by wording': '按措辞列出账号待处理的暂存短信'
+'Discard the kept texts of one wording': '丢弃某种措辞的暂存短信'
+'List the texts that keep_unmatched has kept and that still wait, by wording. Equal texts to one phone count once. To send those that have a template, use the console, or:': |-
+  按措辞列出 keep_unmatched 暂存的、仍待处理的短信。发往同一号码的相同内容只算一条。
+  已有模板的短信可在控制台补发，也可以执行：
+'smppctl resend --account ACCOUNT --err 031 --since 30d --copies': '  smppctl resend --account 账号 --err 031 --since 30d --copies'
+'show the wordings, and each text with its whole phone number; needs the role admin': '显示措辞，以及每条短信的内容和完整号码；需要 admin 角色'
+'Discard the kept texts of one wording, so that they are never sent. WORDING is its id in "smppctl kept list". Texts that were kept after that list stay. The command needs the role admin, shows the wording, and asks for confirmation.': |-
+  丢弃某种措辞的暂存短信，丢弃后不会再发出。WORDING 是它在 smppctl kept list
+  中的编号，列出之后才暂存的短信不受影响。需要 admin 角色；先显示措辞，确认后才丢弃。
+'why, for the audit log': '原因，写入操作记录'
+
 # pause
 'Pause sending for an ESME account, a template or a route. The pause applies to all nodes and lasts until "smppctl resume". You can send the command to any node.': |-
   暂停某个账号、模板或通道的发送。暂停对所有节点生效，直到执行 smppctl resume。
@@ -490,6 +504,6 @@
   每条短信只重发一次，所以中断后可以再次运行。
 'also resend to numbers that are blocklisted or do not exist': '黑名单号码和空号也重发'
 'also select messages that an earlier resend created and that failed too': '包括重发后再次失败的短信'
-'only count': '只统计，不发送'
+'only count': '只统计，不执行'
 'print the result as JSON; needs --yes or --dry-run': '以 JSON 输出结果；须同时加 --yes 或 --dry-run'
 'do not ask for confirmation': '不再询问'

@@ -5,7 +5,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 
@@ -52,8 +54,8 @@ func (l *Language) explain(err error) (text string, known bool) {
 	case headed:
 		return l.Text("api_status.original", l.Text(e.key), err.Error()), true
 	}
-	if text, known = chinesePhrases()[err.Error()]; known {
-		return text, true
+	if translation, ok := l.explainStored(err.Error()); ok {
+		return translation, true
 	}
 	if joined, ok := err.(interface{ Unwrap() []error }); ok && errors.Join(joined.Unwrap()...).Error() == err.Error() {
 		isKnown := func(part error) bool { _, known := l.explain(part); return known }
@@ -69,6 +71,29 @@ func (l *Language) explain(err error) (text string, known bool) {
 	}
 	text, known = l.explain(inner)
 	return place + text, known && isPrefix
+}
+
+// noteArgument matches what varies in the warnings about a draft: a variable, or a count.
+var noteArgument = regexp.MustCompile(`\$\{\w+\}|\b\d+\b`)
+
+// explainStored translates an error that has only its text. Drafts files store their warnings so.
+func (l *Language) explainStored(text string) (translation string, known bool) {
+	if whole, ok := chinesePhrases()[text]; ok {
+		return whole, true
+	}
+	var args []any
+	format := noteArgument.ReplaceAllStringFunc(text, func(argument string) string {
+		if count, err := strconv.Atoi(argument); err == nil {
+			args = append(args, count)
+			return "%d"
+		}
+		args = append(args, strings.Trim(argument, "${}"))
+		return "${%s}"
+	})
+	if _, ok := chinesePhrases()[format]; !ok {
+		return "", false
+	}
+	return l.Sprintf(format, args...), true
 }
 
 // documentName translates the names that a node gives to a policy without a file.

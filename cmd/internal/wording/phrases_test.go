@@ -2,6 +2,7 @@ package wording
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"go/ast"
 	"go/parser"
@@ -292,5 +293,34 @@ func TestLongFaultsAndDirectoriesAreExplainedInChinese(t *testing.T) {
 	const want = `b.yaml 第 1 行：accounts[0].route：没有通道 "none"，现有通道：r000`
 	if got := wordingFor(t, "zh").Explain(err); !strings.Contains(got, want) || !strings.Contains(got, "…") {
 		t.Errorf("error = %s\nwant a shortened one with %s", got, want)
+	}
+}
+
+// A drafts file has only the English sentences of its warnings.
+func TestStoredWarningsOfDraftsAreTranslated(t *testing.T) {
+	zh := wordingFor(t, "zh")
+	notes := 0
+	for format, place := range formatsInSources(t) {
+		isNote := strings.Contains(place, "onboard/infer/variant.go") || strings.HasPrefix(format, "is one of %d versions") || strings.HasPrefix(format, "may give a")
+		if !isNote {
+			continue
+		}
+		notes++
+		var args []any
+		if strings.Contains(format, "%s") {
+			args = []any{"text2"}
+		} else if strings.Contains(format, "%d") {
+			args = []any{12}
+		}
+		stored := errors.New(fmt.Sprintf(format, args...))
+		if got, want := zh.Explain(stored), zh.Sprintf(format, args...); got != want {
+			t.Errorf("%s: got %q, want %q", stored, got, want)
+		}
+	}
+	if notes < 6 {
+		t.Errorf("found only %d warnings", notes)
+	}
+	if got := zh.Explain(errors.New("check ${name} on 3 phones")); !strings.HasSuffix(got, "check ${name} on 3 phones") {
+		t.Errorf("an unknown warning has become %q", got)
 	}
 }

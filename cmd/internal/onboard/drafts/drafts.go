@@ -195,7 +195,7 @@ func (d *Draft) AddNote(cause error) {
 	}
 }
 
-// CauseOf returns a note as an error. That error can be translated, unless the note is from a file.
+// CauseOf returns a note as an error. That error has its format, unless the note is from a file.
 func (d *Draft) CauseOf(note string) error {
 	for _, cause := range d.causes {
 		if cause.Error() == note {

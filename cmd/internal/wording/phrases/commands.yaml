@@ -112,6 +112,7 @@
 "VERSION\tAT (UTC+8)\tBY\tREASON": "版本\t时间 (UTC+8)\t操作人\t原因"
 
 # problems
+"AT (UTC+8)\tBY\tADDRESS\tNODE\tACTION\tTARGET\tFAILED\tREASON": "时间 (UTC+8)\t操作人\t来源\t节点\t操作\t对象\t失败\t原因"
 "SEVERITY\tFOR\tALERT\tPROBLEM": "级别\t持续时间\t告警\t问题"
 ' (pending)': '（观察中）'
 

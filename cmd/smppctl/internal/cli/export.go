@@ -136,6 +136,18 @@ func (e *Export[T]) cells(row *T) []string {
 	return cells
 }
 
+// TranslateHeads translates the column heads of a table on a terminal. Call it before Write.
+func (e *Export[T]) TranslateHeads(cmd *cobra.Command) *Export[T] {
+	if !e.format.IsTerminalTable(cmd) {
+		return e
+	}
+	words := WordsOf(cmd)
+	for i, c := range e.columns {
+		e.table.Rows[0][i] = strings.ToUpper(words.Label("column.", c.Name))
+	}
+	return e
+}
+
 // Dropping names the columns that a narrow terminal can do without, the least useful first.
 func (e *Export[T]) Dropping(names ...string) *Export[T] {
 	e.optional = names

@@ -195,7 +195,7 @@ func messageRows(records []journal.Record) []messageRow {
 }
 
 func (f *findFlags) newExport(cmd *cobra.Command) *cli.Export[messageRow] {
-	return cli.NewExport(cmd.OutOrStdout(), f.format, f.columns()).
+	return cli.NewExport(cmd.OutOrStdout(), f.format, f.columns()).TranslateHeads(cmd).
 		Dropping("template", "code", f.words.Text("smppctl.explanation"), "err", "account", "accepted (UTC+8)")
 }
 

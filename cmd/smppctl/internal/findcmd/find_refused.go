@@ -37,7 +37,7 @@ func (f *findFlags) runRefused(cmd *cobra.Command, filter journal.Filter) error 
 	query.Reason, query.Unmasked, query.Limit = f.reason, f.unmasked, findPage
 	query.Mistyped = f.format == cli.FormatTable
 	out, warnings := cli.NewExport(cmd.OutOrStdout(), f.format, f.refusedColumns()), refusedWarnings{}
-	out.Dropping("node", "status", f.words.Text("smppctl.explanation"), "reason", "account")
+	out.TranslateHeads(cmd).Dropping("node", "status", f.words.Text("smppctl.explanation"), "reason", "account")
 	defer warnings.print(cmd)
 	var found uint
 	for more := true; more; more = query.After != "" && (f.limit == 0 || found < f.limit) {

@@ -33,7 +33,7 @@ A failed action has a second entry, with its HTTP status. A terminal shows only 
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			write := map[cli.Format]func(io.Writer, []adminapi.AuditEntry) error{
-				cli.FormatTable: writeAuditTable, cli.FormatCSV: writeAuditCSV, cli.FormatJSONL: writeAuditJSON,
+				cli.FormatTable: auditTable{cli.ScreenLanguage(cmd)}.write, cli.FormatCSV: writeAuditCSV, cli.FormatJSONL: writeAuditJSON,
 			}[style]
 			end, err := humantime.Parse(before, time.Now())
 			if err != nil {
@@ -75,12 +75,12 @@ func fetchAuditLog(cmd *cobra.Command, node adminapi.Client, query url.Values) (
 	}
 }
 
-func writeAuditTable(out io.Writer, entries []adminapi.AuditEntry) error {
-	words, err := wording.For(cli.English)
-	if err != nil {
-		return err
-	}
-	table, terminal := cli.NewTable(out), cli.IsTerminal(out)
+// An auditTable prints the entries in a language.
+type auditTable struct{ words *wording.Language }
+
+func (t auditTable) write(out io.Writer, entries []adminapi.AuditEntry) error {
+	table := cli.NewTableIn(out, t.words)
+	terminal := cli.IsTerminal(out)
 	table.Rowf("AT (UTC+8)\tBY\tADDRESS\tNODE\tACTION\tTARGET\tFAILED\tREASON")
 	if terminal {
 		var actions []adminapi.AuditEntry
@@ -91,12 +91,26 @@ func writeAuditTable(out io.Writer, entries []adminapi.AuditEntry) error {
 	}
 	for _, e := range entries {
 		if terminal {
-			e.Action, e.Target = words.AuditAction(e.Action), e.ReadableTarget()
+			e.Reason = t.words.AuditReason(e)
+			e.Target = e.ReadableTarget()
+			e.Action = t.words.AuditAction(e.Action)
+		}
+		if t.words.Code != cli.English {
+			e = t.translate(e)
 		}
 		table.Rowf("%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s", cli.InChina(e.At).Format(time.DateTime),
 			e.By, cmp.Or(e.Address, "-"), e.Node, e.Action, cmp.Or(e.Target, "-"), cmp.Or(e.Failed, "-"), cmp.Or(e.Reason, "-"))
 	}
 	return table.Flush()
+}
+
+// translate translates the words that the node has written, but not those of a user.
+func (t auditTable) translate(e adminapi.AuditEntry) adminapi.AuditEntry {
+	e.By = t.words.Author(e.By)
+	if e.Failed != "" {
+		e.Failed = t.words.AuditFailure(e.Failed)
+	}
+	return e
 }
 
 func writeAuditCSV(out io.Writer, entries []adminapi.AuditEntry) error {
