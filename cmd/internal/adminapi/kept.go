@@ -99,12 +99,13 @@ type KeptAge struct {
 // A KeptWording holds the texts with one wording and one state.
 type KeptWording struct {
 	KeptState
-	Wording string         `json:"wording,omitempty"`
-	Mixed   bool           `json:"mixed,omitempty"` // the texts have various rare wordings
-	Numbers []store.Number `json:"numbers"`         // the oldest first
-	Oldest  time.Time      `json:"oldest"`
-	Cost    billing.Amount `json:"cost"`
-	Texts   []KeptText     `json:"texts,omitempty"` // of the first numbers
+	Wording  string         `json:"wording,omitempty"`
+	Mixed    bool           `json:"mixed,omitempty"`     // the texts have various older wordings
+	SameText bool           `json:"same_text,omitempty"` // Wording is the whole text, which was kept for three or more phones
+	Numbers  []store.Number `json:"numbers"`             // the oldest first
+	Oldest   time.Time      `json:"oldest"`
+	Cost     billing.Amount `json:"cost"`
+	Texts    []KeptText     `json:"texts,omitempty"` // of the first numbers
 }
 
 // A KeptText is a text with its whole phone number.

@@ -33,13 +33,15 @@ type accountView struct {
 	PauseError     error
 	Cancel, Record panel
 	Recording      *smpptrace.Status
-	Test           link
-	Forms          []link
-	Client         clientView
-	CountedSince   string // the period of Refusals and Faults
-	OldSessions    int    // the number of sessions that use an old password
-	OldUse         string // says when that password was last used
-	Unpriced       string // the classes that the budget does not count
+
+	MayChangePassword bool
+	Test              link
+	Forms             []link
+	Client            clientView
+	CountedSince      string // the period of Refusals and Faults
+	OldSessions       int    // the number of sessions that use an old password
+	OldUse            string // says when that password was last used
+	Unpriced          string // the classes that the budget does not count
 }
 
 type refusalRow struct {
@@ -89,6 +91,7 @@ func accountPage(r *request) error {
 	v.OldSessions, v.Unpriced = len(oldSessions(a)), r.words.ClassNames(a.Unpriced)
 	v.OldUse, _ = r.words.OldPasswordUse(a, r.now)
 	v.Record, v.Recording = recordPanel(r, id), latestRecording(r, id)
+	v.MayChangePassword = r.mayOpen(accountURL(id) + "/password")
 	if n, err := strconv.Atoi(r.FormValue("cancelled")); err == nil {
 		v.Done = r.t("cancel.done", n)
 	}

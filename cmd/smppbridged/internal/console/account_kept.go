@@ -11,6 +11,7 @@ import (
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/policytext"
 	"smppbridge/configs"
+	"smppbridge/store"
 )
 
 // A keepStep offers the key keep_unmatched, or shows that it is set.
@@ -52,8 +53,10 @@ type keptOffer struct {
 	CountedAt    string
 	Here         bool // the page has the list of the texts
 	Sendable     int
-	Choices      []keptChoice // each includes the ones before it
-	Ended        []string     // counts the texts that no longer wait
+	ToSend       []keptWording // the entries that can be sent
+	Numbers      string        // of their texts
+	Choices      []keptChoice  // each includes the ones before it
+	Ended        []string      // counts the texts that no longer wait
 }
 
 // A keptChoice is a button that sends the matching texts up to an age.
@@ -63,13 +66,24 @@ type keptChoice struct {
 	Count       int
 }
 
-// offerKept counts the account's kept texts that would be sent now.
+// offerKept counts the account's kept texts that would be sent now. It sorts the entries for the console.
 func offerKept(r *request, id string, q adminapi.KeptQuery) (o keptOffer, err error) {
 	if o.KeptList, err = adminapi.ListKept.Call(r.Context(), r, q, nil, id); err != nil {
 		return o, keptError(r, id, err)
 	}
-	o.Account, o.URL, o.CountedAt = id, keptURL(id), o.EndedBy.Format(time.RFC3339Nano)
+	o.Account = id
+	o.URL = keptURL(id)
+	o.CountedAt = o.EndedBy.Format(time.RFC3339Nano)
 	o.Sendable = o.States[adminapi.KeptCanBeSent]
+	slices.SortFunc(o.Wordings, newestFirst)
+	var sendable []store.Number
+	for _, w := range o.Wordings {
+		if w.State == adminapi.KeptCanBeSent {
+			o.ToSend = append(o.ToSend, newKeptWording(r, w))
+			sendable = append(sendable, w.Numbers...)
+		}
+	}
+	o.Numbers = encodeNumbers(sendable)
 	for _, age := range o.Ages {
 		c := keptChoice{Age: time.Duration(age.Hours) * time.Hour, Cost: r.currency().Total(age.Cost), Count: age.Count}
 		if !age.Since.IsZero() {
@@ -83,6 +97,10 @@ func offerKept(r *request, id string, q adminapi.KeptQuery) (o keptOffer, err er
 		}
 	}
 	return o, nil
+}
+
+func newestFirst(a, b adminapi.KeptWording) int {
+	return cmp.Compare(b.Numbers[len(b.Numbers)-1], a.Numbers[len(a.Numbers)-1])
 }
 
 func keptError(r *request, id string, err error) error {
@@ -105,7 +123,8 @@ func showTemplatesAdded(r *request, v doneView, accounts ...string) error {
 			continue
 		}
 		lead = "kept.added"
-		switch offer, err := offerKept(r, a.SystemID, adminapi.KeptQuery{}); {
+		offer, err := offerKept(r, a.SystemID, adminapi.KeptQuery{Unmasked: r.mayReadKept()})
+		switch {
 		case err != nil:
 			v.Links = append(v.Links, r.linkTo(keptURL(a.SystemID), "kept.label"))
 		case offer.Waiting > 0:

@@ -1,11 +1,14 @@
 package console
 
 import (
+	"cmp"
 	"net/http"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
 
+	"smppbridge/bridge/billing"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/store"
 )
@@ -20,33 +23,62 @@ type keptView struct {
 	Heading           string
 	Notes             []string
 	Offer             keptOffer
+	Advice            []keptAdvice
 	Wordings          []keptWording
 	Texts             link
 	IsAdmin, Unmasked bool
-	Part              bool // the page has the further texts of one wording
+	Part              bool    // the page has only some of the texts
+	Ticked            bool    // these are the texts that an admin has ticked
+	Panels            []panel // for all ticked texts
 }
 
+// A keptAdvice is the next step for all entries in one state.
+type keptAdvice struct {
+	Badge       state
+	State, Step string
+	Errs        []string // of the failed tries that the step is for
+	Draft       *link
+}
+
+// A keptWording is an entry of the list.
 type keptWording struct {
 	adminapi.KeptWording
-	Badge            state
-	Age, Cause, Step string
-	Draft            *link
-	Panels           []panel
-	More             string // the numbers of the texts that are not shown
+	Badge      state
+	Age, Cause string
+	Panels     []panel
+	More       string // the numbers of the texts that are not shown
 }
 
 func keptPage(r *request) error { return showKept(r, keptView{}, adminapi.KeptQuery{}) }
 
 // readKept shows each text beside its whole phone number.
-func readKept(r *request) (err error) {
-	q := adminapi.KeptQuery{Limit: firstKeptTexts}
-	if q.Numbers, err = postedNumbers(r); err != nil {
+func readKept(r *request) error {
+	numbers, err := postedNumbers(r)
+	if err != nil {
 		return err
 	}
-	if q.Numbers != nil {
-		q.Limit = furtherKeptTexts
+	if numbers == nil {
+		return showKept(r, keptView{Unmasked: true}, adminapi.KeptQuery{Limit: firstKeptTexts})
 	}
-	return showKept(r, keptView{Unmasked: true, Part: q.Numbers != nil}, q)
+	return showKept(r, keptView{Unmasked: true, Part: true}, adminapi.KeptQuery{Numbers: numbers, Limit: furtherKeptTexts})
+}
+
+// readTicked shows the ticked texts in their current states, and offers to send or discard only these.
+func readTicked(r *request) error {
+	var numbers []store.Number
+	for _, value := range r.PostForm["tick"] {
+		n, err := store.ParseNumber(value)
+		if err != nil {
+			return r.refuse(http.StatusBadRequest, "error.form")
+		}
+		numbers = append(numbers, n)
+	}
+	if numbers == nil { // A query without numbers would select all texts.
+		v := keptView{Unmasked: true, Notes: []string{r.t("kept.none_ticked")}}
+		return showKept(r, v, adminapi.KeptQuery{Limit: firstKeptTexts})
+	}
+	v := keptView{Heading: r.t("kept.ticked"), Unmasked: true, Part: true, Ticked: true}
+	return showKept(r, v, adminapi.KeptQuery{Numbers: numbers, Limit: len(numbers)})
 }
 
 func discardKept(r *request) error {
@@ -64,41 +96,98 @@ func discardKept(r *request) error {
 
 func showKept(r *request, v keptView, q adminapi.KeptQuery) (err error) {
 	id := r.PathValue("id")
-	v.IsAdmin = r.caller.Role >= adminapi.ListKept.Unmasked
+	v.IsAdmin = r.mayReadKept()
 	q.Unmasked = v.IsAdmin
 	if v.Offer, err = offerKept(r, id, q); err != nil {
 		return err
 	}
-	if v.Heading == "" {
-		v.Heading = r.t("kept.title")
-	}
-	v.Offer.Here, v.Texts = true, r.linkTo(refusedTextsURL(id), "texts.label")
+	v.Heading = cmp.Or(v.Heading, r.t("kept.title"))
+	v.Offer.Here = true
+	v.Texts = r.linkTo(refusedTextsURL(id), "texts.label")
 	for _, w := range v.Offer.Wordings {
-		v.Wordings = append(v.Wordings, v.describe(r, w))
+		v.addAdvice(r, w.KeptState)
+		v.addEntry(r, w)
+	}
+	if v.Ticked {
+		v.Panels = v.panels(r, "kept.send_ticked", v.Offer.Wordings...)
 	}
 	return r.render(page{Template: "account_kept.html", Title: v.Heading, View: v})
 }
 
-func (v *keptView) describe(r *request, w adminapi.KeptWording) keptWording {
-	row := keptWording{KeptWording: w, Badge: keptState(w.KeptState), Age: r.words.Duration(max(r.now.Sub(w.Oldest).Round(time.Second), time.Second)),
-		Cause: r.words.KeptCause(w.KeptState), Step: r.words.KeptStep(w.KeptState)}
+func (r *request) mayReadKept() bool { return r.caller.Role >= adminapi.ListKept.Unmasked }
+
+// addAdvice adds the next step for a state, unless the page has it already.
+func (v *keptView) addAdvice(r *request, s adminapi.KeptState) {
+	step := r.words.KeptStep(s)
+	if step == "" {
+		return
+	}
+	at := slices.IndexFunc(v.Advice, func(a keptAdvice) bool { return a.Step == step })
+	if at < 0 {
+		at = len(v.Advice)
+		v.Advice = append(v.Advice, keptAdvice{Badge: keptState(s), State: s.State, Step: step})
+	}
+	advice := &v.Advice[at]
+	hasFailed := s.State == adminapi.KeptCanBeSent && s.Err != ""
+	if hasFailed && !slices.Contains(advice.Errs, s.Err) {
+		advice.Errs = append(advice.Errs, s.Err)
+	}
+	if s.State == adminapi.KeptNeedsTemplate {
+		advice.Draft = new(r.linkTo(v.Texts.URL, "cure.add_templates"))
+	}
+}
+
+func (v *keptView) addEntry(r *request, w adminapi.KeptWording) {
+	entry := newKeptWording(r, w)
 	if v.Unmasked {
-		row.More = encodeNumbers(w.Numbers[len(w.Texts):])
+		entry.More = encodeNumbers(w.Numbers[len(w.Texts):])
 	}
-	count := len(w.Numbers)
-	hidden := map[string]string{"numbers": encodeNumbers(w.Numbers), "ended_by": v.Offer.CountedAt}
-	switch w.State {
-	case adminapi.KeptNeedsTemplate:
-		row.Draft = new(r.linkTo(v.Texts.URL, "cure.add_templates"))
-	case adminapi.KeptCanBeSent:
-		row.Panels = append(row.Panels, panel{Label: r.t("kept.send_wording") + "…", Button: r.t("kept.send_wording"),
-			Effect: r.t("kept.send_effect", count, r.currency().Total(w.Cost), r.t("kept.effect")), URL: v.Offer.URL, Hidden: hidden, Allowed: true})
+	if !v.Ticked {
+		entry.Panels = v.panels(r, "kept.send_wording", w)
 	}
-	if w.Waits() && v.IsAdmin {
-		row.Panels = append(row.Panels, panel{Label: r.t("kept.discard_label"), Button: r.t("kept.discard", count), Effect: r.t("kept.discard_effect"),
-			URL: v.Offer.URL + "/discard", Hidden: hidden, Reason: true, Danger: true, Allowed: true})
+	v.Wordings = append(v.Wordings, entry)
+}
+
+func newKeptWording(r *request, w adminapi.KeptWording) keptWording {
+	age := max(r.now.Sub(w.Oldest).Round(time.Second), time.Second)
+	return keptWording{KeptWording: w, Badge: keptState(w.KeptState), Age: r.words.Duration(age), Cause: r.words.KeptCause(w.KeptState)}
+}
+
+// panels returns the forms that send or discard exactly the texts of the given entries.
+func (v *keptView) panels(r *request, sendKey string, entries ...adminapi.KeptWording) (panels []panel) {
+	var sendable, waiting []store.Number
+	var cost billing.Amount
+	for _, w := range entries {
+		if w.State == adminapi.KeptCanBeSent {
+			sendable = append(sendable, w.Numbers...)
+			cost += w.Cost
+		}
+		if w.Waits() {
+			waiting = append(waiting, w.Numbers...)
+		}
 	}
-	return row
+	sendLabel := r.t(sendKey) + "…"
+	discardLabel := r.t("kept.discard_label")
+	besideTicks := v.Unmasked && !v.Ticked
+	if besideTicks && len(waiting) > 1 { // These forms ignore the ticks.
+		sendLabel = r.t("kept.send_all", len(sendable))
+		discardLabel = r.t("kept.discard_all", len(waiting))
+	}
+	if len(sendable) > 0 {
+		panels = append(panels, panel{
+			Label: sendLabel, Button: r.t(sendKey), Allowed: true,
+			Effect: r.t("kept.send_effect", len(sendable), r.currency().Total(cost), r.t("kept.effect")),
+			URL:    v.Offer.URL, Hidden: map[string]string{"numbers": encodeNumbers(sendable), "ended_by": v.Offer.CountedAt},
+		})
+	}
+	if len(waiting) > 0 && v.IsAdmin {
+		panels = append(panels, panel{
+			Label: discardLabel, Button: r.t("kept.discard", len(waiting)), Allowed: true,
+			Effect: r.t("kept.discard_effect"), Reason: true, Danger: true,
+			URL: v.Offer.URL + "/discard", Hidden: map[string]string{"numbers": encodeNumbers(waiting)},
+		})
+	}
+	return panels
 }
 
 func keptState(s adminapi.KeptState) state {
@@ -113,12 +202,14 @@ func keptState(s adminapi.KeptState) state {
 	return stateWaits
 }
 
-// encodeNumbers puts ascending numbers into a form, each as its distance from the one before. So a form
+// encodeNumbers puts numbers into a form, each as its distance from the next lower one. So a form
 // acts on the texts that its page has counted, whatever has been kept since.
 func encodeNumbers(numbers []store.Number) string {
-	steps, last := make([]string, len(numbers)), store.Number(0)
-	for i, n := range numbers {
-		steps[i], last = strconv.FormatUint(uint64(n-last), 10), n
+	var steps []string
+	var last store.Number
+	for _, n := range slices.Sorted(slices.Values(numbers)) {
+		steps = append(steps, strconv.FormatUint(uint64(n-last), 10))
+		last = n
 	}
 	return strings.Join(steps, ".")
 }

@@ -38,6 +38,7 @@ func (c *Console) addFormPages() {
 	c.handle("GET /accounts/{id}/kept", adminapi.Operate, keptPage)
 	c.handle("POST /accounts/{id}/kept", adminapi.Operate, sendKept)
 	c.handle("POST /accounts/{id}/kept/read", adminapi.Admin, readKept)
+	c.handle("POST /accounts/{id}/kept/ticked", adminapi.Admin, readTicked)
 	c.handle("POST /accounts/{id}/kept/discard", adminapi.Admin, discardKept)
 	c.handle("POST /accounts/{id}/kept/key", adminapi.Operate, setKeepUnmatched)
 	c.handle("GET /templates/{code}/add", adminapi.Operate, newTemplatePage)

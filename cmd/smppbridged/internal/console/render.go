@@ -75,7 +75,7 @@ func (r *request) navigation() (links []navLink) {
 		return nil
 	}
 	for _, section := range []string{"", "messages", "statistics", "accounts", "templates", "move", "routes", "nodes", "policy", "audit"} {
-		if r.audience().offers("/"+section) && (section != "move" || r.canOperate()) {
+		if r.mayOpen("/" + section) {
 			links = append(links, navLink{Name: cmp.Or(section, "overview"), URL: "/" + section, Current: section == r.section()})
 		}
 	}

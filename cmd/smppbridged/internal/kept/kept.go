@@ -15,8 +15,12 @@ import (
 	"smppbridge/configs"
 )
 
-// maxWordings bounds a list. The rarer wordings share one entry for each state.
-const maxWordings = 40
+const (
+	// maxWordings bounds a list. The older wordings share one entry for each state.
+	maxWordings = 40
+	// A text to minPhones or more phones has its own entry.
+	minPhones = 3
+)
 
 // agesInHours are the ages up to which an admin can choose to send. The last stands for any age.
 var agesInHours = []int{1, 6, 24, 3 * 24, 7 * 24, 30 * 24, 0}
@@ -50,11 +54,12 @@ func List(texts []again.KeptText, q adminapi.KeptQuery, templates []configs.Temp
 		}
 	}
 	list := Count(texts)
-	groups, err := groupsOf(shown, templates)
+	groups, err := groupsOf(shown, templates, toManyPhones(texts))
 	if err != nil {
 		return list, err
 	}
-	list.Ages, list.Wordings = byAge(shown, now), byWording(shown, groups, q)
+	list.Ages = byAge(shown, now)
+	list.Wordings = byWording(shown, groups, q)
 	return list, nil
 }
 
@@ -77,25 +82,63 @@ func byAge(texts []*again.KeptText, now time.Time) []adminapi.KeptAge {
 	return ages
 }
 
+// toManyPhones returns the texts that have their own entries. It also counts the phones that no longer
+// wait, so that the rest of a notice does not join another entry.
+func toManyPhones(texts []again.KeptText) map[string]bool {
+	phones := map[string][]string{}
+	many := map[string]bool{}
+	for i := range texts {
+		t := &texts[i]
+		if many[t.Text] || slices.Contains(phones[t.Text], t.Phone) {
+			continue
+		}
+		phones[t.Text] = append(phones[t.Text], t.Phone)
+		if len(phones[t.Text]) == minPhones {
+			many[t.Text] = true
+		}
+	}
+	return many
+}
+
 // A group identifies an entry of the list.
 type group struct {
 	adminapi.KeptState
-	wording string // is "" for various wordings
+	wording  string // is "" for various wordings
+	sameText bool   // the wording is the whole text
 }
 
-// groupsOf returns the group of each text. A text's wording is that of its template, or else that of a
-// draft, or else the text without its numbers.
-func groupsOf(texts []*again.KeptText, templates []configs.Template) ([]group, error) {
+// groupsOf returns the group of each text. The texts in ownEntry are their own wordings.
+func groupsOf(texts []*again.KeptText, templates []configs.Template, ownEntry map[string]bool) ([]group, error) {
+	wordings, err := wordingsOf(texts, templates)
+	if err != nil {
+		return nil, err
+	}
+	groups := make([]group, len(texts))
+	for i, t := range texts {
+		groups[i] = group{KeptState: adminapi.KeptStateOf(t), wording: wordings[i]}
+		if ownEntry[t.Text] {
+			groups[i].wording = t.Text
+			groups[i].sameText = true
+		}
+	}
+	mixOldest(groups)
+	return groups, nil
+}
+
+// wordingsOf returns the wording of each text: that of its template, or else that of a draft, or else
+// the text without its numbers.
+func wordingsOf(texts []*again.KeptText, templates []configs.Template) ([]string, error) {
 	ownWording := map[string]string{}
 	for _, t := range templates {
 		if strings.Count(t.Text, "${") != 1 { // A template such as "通知：${text}" takes texts of any wording.
 			ownWording[t.Code] = t.Text
 		}
 	}
-	groups := make([]group, len(texts))
+	wordings := make([]string, len(texts))
 	var others []string
 	for i, t := range texts {
-		if groups[i] = (group{adminapi.KeptStateOf(t), ownWording[t.Template]}); groups[i].wording == "" {
+		wordings[i] = ownWording[t.Template]
+		if wordings[i] == "" {
 			others = append(others, t.Text)
 		}
 	}
@@ -103,16 +146,13 @@ func groupsOf(texts []*again.KeptText, templates []configs.Template) ([]group, e
 	if err != nil {
 		return nil, err
 	}
-	for i := range groups {
-		if groups[i].wording == "" {
-			groups[i].wording, drafted = drafted[0], drafted[1:]
-		}
-		if groups[i].wording == "" {
-			groups[i].wording = withoutNumbers(texts[i].Text)
+	for i, t := range texts {
+		if wordings[i] == "" {
+			wordings[i] = cmp.Or(drafted[0], withoutNumbers(t.Text))
+			drafted = drafted[1:]
 		}
 	}
-	mixRare(groups)
-	return groups, nil
+	return wordings, nil
 }
 
 func withoutNumbers(text string) string {
@@ -129,39 +169,36 @@ func withoutNumbers(text string) string {
 	return b.String()
 }
 
-// mixRare removes all wordings but the most frequent ones.
-func mixRare(groups []group) {
-	sizes := map[group]int{}
-	var distinct []group
-	for _, g := range groups {
-		if sizes[g]++; sizes[g] == 1 {
-			distinct = append(distinct, g)
+// mixOldest removes all wordings but those with the newest texts.
+func mixOldest(groups []group) {
+	newest := map[group]bool{}
+	for i, g := range slices.Backward(groups) {
+		if len(newest) < maxWordings {
+			newest[g] = true
 		}
-	}
-	slices.SortStableFunc(distinct, func(a, b group) int { return sizes[b] - sizes[a] })
-	for _, g := range distinct[min(len(distinct), maxWordings):] {
-		delete(sizes, g)
-	}
-	for i, g := range groups {
-		if sizes[g] == 0 {
-			groups[i].wording = ""
+		if !newest[g] {
+			groups[i] = group{KeptState: g.KeptState}
 		}
 	}
 }
 
 func byWording(texts []*again.KeptText, groups []group, q adminapi.KeptQuery) []adminapi.KeptWording {
-	list, place := []adminapi.KeptWording{}, map[group]int{}
+	list := []adminapi.KeptWording{}
+	place := map[group]int{}
 	for i, t := range texts {
 		g := groups[i]
 		if _, known := place[g]; !known {
 			place[g] = len(list)
-			list = append(list, adminapi.KeptWording{KeptState: g.KeptState, Mixed: g.wording == "", Oldest: t.AcceptedAt})
+			list = append(list, adminapi.KeptWording{KeptState: g.KeptState, Mixed: g.wording == "", SameText: g.sameText, Oldest: t.AcceptedAt})
 		}
 		w := &list[place[g]]
-		if w.Numbers, w.Cost = append(w.Numbers, t.Number), w.Cost+t.Cost; !q.Unmasked {
+		w.Numbers = append(w.Numbers, t.Number)
+		w.Cost += t.Cost
+		if !q.Unmasked {
 			continue
 		}
-		if w.Wording = g.wording; len(w.Texts) < q.Limit {
+		w.Wording = g.wording
+		if len(w.Texts) < q.Limit {
 			w.Texts = append(w.Texts, adminapi.KeptText{Number: t.Number, AcceptedAt: t.AcceptedAt, Phone: t.Phone, Text: t.Text})
 		}
 	}

@@ -59,7 +59,9 @@ func say(cmd *cobra.Command, key string, args ...any) error {
 
 // printWordings names each wording by the number of its newest text, and its count. It quotes the clients' texts.
 func printWordings(cmd *cobra.Command, wordings ...adminapi.KeptWording) error {
-	words, table := cli.TerminalLanguage(cmd), cli.NewTable(cmd.OutOrStdout())
+	out := cmd.OutOrStdout()
+	words := cli.TerminalLanguage(cmd)
+	table := cli.NewTable(out)
 	for _, w := range wordings {
 		id := fmt.Sprintf("%s-%d", slices.Max(w.Numbers), len(w.Numbers))
 		table.Rowf("")
@@ -67,12 +69,17 @@ func printWordings(cmd *cobra.Command, wordings ...adminapi.KeptWording) error {
 			words.Text("kept.state."+w.State), words.KeptCause(w.KeptState)))
 		table.Rowf("  %s", words.Text("staff.label", words.KeptStep(w.KeptState)))
 		if w.Mixed {
-			table.Rowf("  %s", words.Text("kept.mixed"))
+			table.Rowf("  %s", cli.TerminalOrPipe(out, words.Text("kept.older"), words.Text("kept.mixed")))
 		} else if w.Wording != "" {
 			table.Rowf("  %s", strconv.QuoteToGraphic(w.Wording))
 		}
+		showsTextOnce := w.SameText && cli.IsTerminal(out)
 		for _, t := range w.Texts {
-			table.Rowf("    %s  %s  %s", cli.TimeCell(t.AcceptedAt), t.Phone, strconv.QuoteToGraphic(t.Text))
+			if showsTextOnce {
+				table.Rowf("    %s  %s", cli.TimeCell(t.AcceptedAt), t.Phone)
+			} else {
+				table.Rowf("    %s  %s  %s", cli.TimeCell(t.AcceptedAt), t.Phone, strconv.QuoteToGraphic(t.Text))
+			}
 		}
 	}
 	return table.Flush()
