@@ -47,7 +47,7 @@ func (s *routeStates) retryAfter(c *call, a *provider.Answer) time.Duration {
 	for i := range c.members {
 		tries = max(tries, int(c.members[i].Status.Tries))
 	}
-	delay := backoff(tries)
+	delay := backoff(c.members[0].Number, tries)
 	if c.patience > 0 {
 		delay = min(delay, c.patience+time.Millisecond) // A due time is rounded down.
 	}
@@ -59,8 +59,8 @@ func (c *call) rejectionMoves(a *provider.Answer) bool {
 	return a.Kind == store.OutcomeRejected && (c.moves || a.ProviderOnly && c.hasOtherProvider())
 }
 
-// hasOtherProvider reports whether the call's first message has a route to another provider.
-// That route need not be healthy now, but it must not have rejected the message.
+// hasOtherProvider reports whether another provider could ever send the call's first message. Its
+// route need not be usable now, but it must not have rejected the message.
 func (c *call) hasOtherProvider() bool {
 	for r := range c.members[0].routes.All() {
 		if r.Company() != c.route.Company() && !listed(c.members[0].move.rejectedBy, r) {
@@ -87,8 +87,9 @@ func (s *routeStates) forgetFailuresLocked(c *call) {
 	}
 }
 
-// moveToOtherRoute reports whether each message of a failed call has another healthy route. If
-// so, it records the routes that these messages should avoid. The caller must hold s.mu.
+// moveToOtherRoute moves the messages of a failed call if each can be retried immediately on a route
+// where it has not just failed, and reports whether it did. To move them, it records the routes to
+// avoid. The caller must hold s.mu.
 func (s *routeStates) moveToOtherRoute(c *call, a *provider.Answer) bool {
 	affectedRoutes := s.affectedRoutes(c, a)
 	for i := range c.members {
@@ -132,8 +133,9 @@ func (s *routeStates) hasFailed(n store.Number, r *policy.Route) bool {
 
 // backoff returns the delay before the next attempt. The delay doubles from outcome.FirstRetry
 // up to maxBackoff. It has up to 25% jitter, so that messages that failed together are not
-// retried together.
-func backoff(tries int) time.Duration {
+// retried together. The jitter depends only on the arguments, so that a simulation is repeatable.
+func backoff(n store.Number, tries int) time.Duration {
 	d := min(outcome.FirstRetry<<min(tries, 10), maxBackoff)
-	return d - time.Duration(rand.Int64N(int64(d)/4))
+	jitter := rand.New(rand.NewPCG(uint64(n), uint64(tries)))
+	return d - time.Duration(jitter.Int64N(int64(d)/4))
 }

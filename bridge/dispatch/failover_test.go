@@ -1,6 +1,7 @@
 package dispatch
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -10,10 +11,16 @@ import (
 
 func TestBackoff(t *testing.T) {
 	for tries, maxCount := range map[int]time.Duration{0: time.Second, 1: 2 * time.Second, 5: 32 * time.Second, 6: time.Minute, 200: time.Minute} {
-		for range 100 {
-			if d := backoff(tries); d > maxCount || d < maxCount*3/4 {
-				t.Fatalf("backoff(%d) = %v, want between %v and %v", tries, d, maxCount*3/4, maxCount)
+		var perTenth [10]int // of the jitter's range
+		for n := range store.Number(1000) {
+			d := backoff(n, tries)
+			if d > maxCount || d <= maxCount*3/4 {
+				t.Fatalf("backoff(%d, %d) = %v, want between %v and %v", n, tries, d, maxCount*3/4, maxCount)
 			}
+			perTenth[(maxCount-d)*40/maxCount]++
+		}
+		if slices.Min(perTenth[:]) < 50 {
+			t.Errorf("after %d tries: delays of consecutive messages = %v, want an even spread", tries, perTenth)
 		}
 	}
 }

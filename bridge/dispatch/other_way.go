@@ -144,8 +144,8 @@ func (p *plannedMessage) offersOptOut() bool {
 	return found && !p.template.ClassRules.Urgent
 }
 
-// isDetour reports whether the call's messages can return to another route that has only retried them.
-// That route need not be usable now.
+// isDetour reports whether the call's messages came here from a route that only retried them, and so
+// can return there. That route need not be usable now.
 //
 // A rejection that may be the spare's fault then does not end them, but lengthens their backoff.
 func (c *call) isDetour() bool {
@@ -176,8 +176,8 @@ func (l *leadership) wasInPartlySentBatch(c *call, a *provider.Answer) bool {
 	return false
 }
 
-// hasOtherWay reports whether the call's messages have a further route that is usable, and has not
-// rejected them. The caller must hold s.mu.
+// hasOtherWay reports whether the call's route could give up its messages now, because another of
+// their routes is usable and has not rejected them. The caller must hold s.mu.
 func (s *routeStates) hasOtherWay(c *call, except []string) bool {
 	p := &c.members[0] // The members are of one group.
 	for r := range p.routes.All() {

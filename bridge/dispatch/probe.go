@@ -193,7 +193,8 @@ func (s *routeStates) mayProbe(p *plannedMessage, r *policy.Route) bool {
 	return !s.hasUsableRoute(p) || p.Message.AvoidCompany == "" && waited >= urgentProbeDelay
 }
 
-// hasUsableRoute reports whether p has a route with a closed circuit. The caller must hold s.mu.
+// hasUsableRoute reports whether the waiting message p can be sent without being a probe, because
+// its best route has a closed circuit and is not paused. The caller must hold s.mu.
 func (s *routeStates) hasUsableRoute(p *plannedMessage) bool {
 	for _, x := range s.healthy(p.group(), nil) {
 		return x.usable()
