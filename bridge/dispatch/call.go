@@ -23,6 +23,8 @@ type call struct {
 	planned    time.Time
 	turnBefore uint64 // value of backlog.lastTurn when the call was planned
 	verdict
+
+	answersBefore uint64 // value of caution.answers when the call was planned
 }
 
 // Messages can share a call only if they have the same batchKey and route.

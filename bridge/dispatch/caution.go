@@ -20,7 +20,8 @@ const trustFor = time.Second
 // but a lower one only when the circuit opens.
 type caution struct {
 	answeredAt time.Time // when a call was last answered or confirmed
-	running    int       // risky calls in flight
+	answers    uint64    // the number of such events
+	running    int       // risky calls in flight that began after the last one
 
 	// Only the planner changes these fields, so that no message overtakes another within a round.
 	active  bool
@@ -41,14 +42,23 @@ func (k *caution) begin(c *call) {
 	if c.risky {
 		k.allowed--
 		k.running++
+		c.answersBefore = k.answers
 	}
 }
 
 // end counts a call as ended.
 func (k *caution) end(c *call) {
-	if c.risky {
+	if c.risky && c.answersBefore == k.answers {
 		k.running--
 	}
+}
+
+// noteAnswer records that the route works. Older calls in flight no longer count: if only some calls
+// hang, they would hold back those that succeed, and their timeouts would then come in a row.
+func (k *caution) noteAnswer(now time.Time) {
+	k.answeredAt = now
+	k.answers++
+	k.running = 0
 }
 
 // learn notes the answer to any call of the route.
@@ -58,7 +68,7 @@ func (k *caution) learn(c *call, a *provider.Answer, now time.Time) {
 	// An unknown code is uncertain like an internal error, but may concern only its message.
 	refusedByAPI := a.Said != "" || a.RequestID != "" && a.Kind != store.OutcomeUncertain
 	if a.Kind == store.OutcomeAccepted || refusedByAPI && !c.failed(a) {
-		k.answeredAt = now
+		k.noteAnswer(now)
 	}
 }
 

@@ -204,6 +204,42 @@ func TestCautionCountsTheCallsFromBeforeIt(t *testing.T) {
 	})
 }
 
+func TestCautionIgnoresCallsFromBeforeTheLastAnswer(t *testing.T) {
+	hang := func(r *pingRig, takes time.Duration, codes int) {
+		r.callsTake(takes)
+		r.wantRisked(atOnce, r.accept("main", "码1234", codes), codes)
+	}
+	answer := func(r *pingRig) {
+		r.callsTake(0)
+		r.wantSent(atOnce, r.acceptTo("main", "知hello", 9))
+	}
+	for name, before := range map[string]func(*pingRig){
+		"they still hang": func(r *pingRig) {
+			hang(r, time.Minute, 2*circuitFailures)
+			answer(r)
+		},
+		"it happens twice": func(r *pingRig) {
+			for range 2 {
+				hang(r, time.Minute, circuitFailures+1)
+				answer(r)
+			}
+		},
+		"their end frees no further call": func(r *pingRig) {
+			hang(r, time.Second, circuitFailures)
+			answer(r)
+			pass(time.Second)
+		},
+	} {
+		underNewLeader(t, name, cautionPolicy, func(t *testing.T, r *pingRig) {
+			answer(r)
+			before(r)
+			pass(trustFor)
+			r.callsTake(time.Minute)
+			r.wantRisked(time.Second, r.accept("main", "码1234", waitingCodes), circuitFailures)
+		})
+	}
+}
+
 // These answers open no circuit, so nothing else would end the wait.
 func TestRefusedListDoesNotProlongTheCaution(t *testing.T) {
 	for name, answer := range map[string]provider.Answer{

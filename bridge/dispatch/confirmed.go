@@ -68,6 +68,8 @@ func (s *routeStates) learnConfirmed(results *outcome.Outcomes) {
 		default:
 			x.circuit.until = now
 		}
-		x.outages, x.atLostProbe, x.caution.answeredAt = nil, nil, now
+		x.outages = nil
+		x.atLostProbe = nil
+		x.caution.noteAnswer(now)
 	}
 }

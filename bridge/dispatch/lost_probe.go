@@ -1,6 +1,8 @@
 package dispatch
 
 import (
+	"slices"
+
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/provider"
 	"smppbridge/store"
@@ -10,6 +12,12 @@ import (
 // as a probe. A wait would not do: at a quiet site, each message comes after the wait.
 const messagesPerProbe = 20
 
+// An acceptedCall may still get a failure report.
+type acceptedCall struct {
+	number store.Number // its last message
+	tally  int          // of its route, with this call
+}
+
 // countForProbes counts a call towards the next probes of other routes. If the call is a lost probe,
 // the count for its own route begins anew. The caller must hold s.mu.
 func (s *routeStates) countForProbes(x *routeState, c *call, a *provider.Answer) {
@@ -17,10 +25,14 @@ func (s *routeStates) countForProbes(x *routeState, c *call, a *provider.Answer)
 	switch {
 	case a.Kind == store.OutcomeAccepted:
 		x.atLostProbe = nil
-	case a.Kind == store.OutcomeUncertain || a.Outage || isRefusal(a) || c.mayMove:
-		x.tally += messagesPerProbe // This route may be no better. A bad number says nothing about that.
+		x.lastAccepted = append(x.lastAccepted, acceptedCall{number: c.members[len(c.members)-1].Number, tally: x.tally})
+		x.lastAccepted = x.lastAccepted[max(0, len(x.lastAccepted)-messagesPerProbe):]
+	case a.Kind == store.OutcomeUncertain || a.Kind == store.OutcomeRejected || a.Outage || isRefusal(a) || c.mayMove:
+		x.tally += messagesPerProbe // This route may be no better.
 	}
-	if c.probe && a.Kind == store.OutcomeUncertain {
+	// A message that has failed before may fail for its own sake.
+	isFirstCall := c.members[0].Status.Attempt == 0
+	if c.probe && a.Kind == store.OutcomeUncertain && isFirstCall {
 		x.atLostProbe = make(map[string]int, len(s.states))
 		for name, other := range s.states {
 			x.atLostProbe[name] = other.tally
@@ -28,18 +40,36 @@ func (s *routeStates) countForProbes(x *routeState, c *call, a *provider.Answer)
 	}
 }
 
-// staysAway reports whether route r has lost a probe, and the routes that would take p have done too
-// little since. The caller must hold s.mu.
+// staysAway reports whether p should stay on its spare routes instead of probing route r. That is so
+// if r has lost a probe, and each spare has since taken few messages and failed none. The caller must
+// hold s.mu.
 func (s *routeStates) staysAway(p *plannedMessage, r *policy.Route) (stays bool) {
 	before := s.get(r).atLostProbe
 	if before == nil {
 		return false
 	}
 	for other, x := range s.healthy(p.group(), nil) {
-		if !x.usable() || x.tally-before[other.Name] >= messagesPerProbe {
+		since := before[other.Name]
+		if !x.usable() || x.tally-since >= messagesPerProbe || s.lastReportFailed(x, since) {
 			return false
 		}
 		stays = true
 	}
 	return stays
+}
+
+// lastReportFailed reports whether the route's last message with a delivery report has failed. Newer
+// messages may still wait for theirs. Only calls after the given tally count, so that one failure
+// frees one probe. The caller must hold s.mu.
+func (s *routeStates) lastReportFailed(x *routeState, since int) bool {
+	for _, c := range slices.Backward(x.lastAccepted) {
+		if c.tally <= since {
+			break
+		}
+		_, status, err := s.node.Store.Lookup(c.number)
+		if err == nil && status.State == store.StateFinal {
+			return status.Ending != store.EndDelivered && status.Ending != store.EndUnknown
+		}
+	}
+	return false
 }

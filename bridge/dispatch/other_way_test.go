@@ -328,7 +328,7 @@ func TestCodesStayAwayAfterALostProbe(t *testing.T) {
 		"the spare rejects a number": {func(r *pingRig) {
 			r.fail(badNumber, allCalls)
 			r.acceptSpaced("any", "码1", 100, 1)
-		}, "码1", false},
+		}, "码1", true},
 		"a later probe is accepted": {func(r *pingRig) {
 			r.endOutage()
 			pass(maxOpenPeriod)
@@ -349,4 +349,56 @@ func TestCodesStayAwayAfterALostProbe(t *testing.T) {
 			r.wantState(atOnce, want, r.acceptTo("any", tt.text, 10))
 		})
 	}
+}
+
+func TestSpareReportsAfterALostProbe(t *testing.T) {
+	const none, failed = store.Ending(0), store.EndRejected
+	for name, tt := range map[string]struct {
+		reports []store.Ending // of the spare's messages, oldest first
+		probes  bool
+	}{
+		"a failure":                         {[]store.Ending{failed}, true},
+		"a failure after a delivery":        {[]store.Ending{store.EndDelivered, store.EndUndeliverable}, true},
+		"newer messages have no report yet": {[]store.Ending{failed, none, none}, true},
+		"a delivery after a failure":        {[]store.Ending{failed, store.EndDelivered}, false},
+		"an unknown result":                 {[]store.Ending{store.EndUnknown}, false},
+		"no report":                         {[]store.Ending{none}, false},
+	} {
+		whileA1Answers(t, name, lostCall, func(t *testing.T, r *pingRig) {
+			wantProbe := func(probes bool) {
+				t.Helper()
+				pass(2 * maxOpenPeriod)
+				want := store.StateSent
+				if probes {
+					want = store.StateUncertain
+				}
+				r.wantState(atOnce, want, r.acceptTo("any", "码1", 9))
+			}
+			r.acceptSpaced("any", "码1", 1, circuitFailures)
+			r.acceptSpaced("any", "码1", 10, messagesPerProbe+1)
+			wantProbe(true)
+			for i, n := range r.acceptSpaced("any", "码1", 100, len(tt.reports)) {
+				if tt.reports[i] != none {
+					r.apply(&store.Report{Reports: []store.DeliveryReport{{Number: n, Attempt: r.status(n).Attempt, Ending: tt.reports[i]}}})
+				}
+			}
+			wantProbe(tt.probes)
+			wantProbe(false) // One failure frees only one probe.
+		})
+	}
+}
+
+func TestLostProbeOfAResentMessageKeepsNoCodeAway(t *testing.T) {
+	whileA1Answers(t, "one phone always fails", lostCall, func(t *testing.T, r *pingRig) {
+		r.fail(lostCall, toBadPhone)
+		notice := r.acceptTo("any", "知1", badPhone)
+		for range circuitFailures {
+			r.wantState(2*maxOpenPeriod, store.StateUncertain, notice)
+			r.apply(&store.Found{Items: []store.FoundItem{{Number: notice, Revision: r.status(notice).Revision, Retry: true, DueAt: r.node.Now().UnixMilli()}}})
+		}
+		r.wantState(2*maxOpenPeriod, store.StateUncertain, notice)
+		r.wantOpen("a1", true)
+		r.wantSent(0, r.acceptSpaced("any", "码1", 1, circuitSuccesses)...)
+		r.wantOpen("a1", false)
+	})
 }

@@ -48,8 +48,9 @@ type routeState struct {
 	// Their messages are sent one by one until a call succeeds.
 	singly map[string]bool
 
-	tally       int            // see countForProbes
-	atLostProbe map[string]int // each route's tally when this route lost its last probe, or nil
+	tally        int            // see countForProbes
+	atLostProbe  map[string]int // each route's tally when this route lost its last probe, or nil
+	lastAccepted []acceptedCall // oldest first, at most messagesPerProbe
 }
 
 // routeStates holds the state of all routes. It is shared by the dispatcher's loop and the
