@@ -22,6 +22,7 @@ type caution struct {
 	answeredAt time.Time // when a call was last answered or confirmed
 	answers    uint64    // the number of such events
 	running    int       // risky calls in flight that began after the last one
+	failed     int       // failed calls that began after the last one
 
 	// Only the planner changes these fields, so that no message overtakes another within a round.
 	active  bool
@@ -31,7 +32,7 @@ type caution struct {
 // startRound allows as many risky calls as it takes to open the circuit.
 func (k *caution) startRound(breaker *circuit, now time.Time) {
 	k.active = now.Sub(k.answeredAt) > trustFor
-	k.allowed = circuitFailures - breaker.failures - k.running
+	k.allowed = circuitFailures - min(breaker.failures, k.failed) - k.running
 }
 
 // full reports whether this round may plan no further risky call.
@@ -39,10 +40,10 @@ func (k *caution) full() bool { return k.active && k.allowed <= 0 }
 
 // begin counts a planned call.
 func (k *caution) begin(c *call) {
+	c.answersBefore = k.answers
 	if c.risky {
 		k.allowed--
 		k.running++
-		c.answersBefore = k.answers
 	}
 }
 
@@ -53,17 +54,21 @@ func (k *caution) end(c *call) {
 	}
 }
 
-// noteAnswer records that the route works. Older calls in flight no longer count: if only some calls
+// noteAnswer records that the route works. Older calls no longer count, even if they fail: if only some calls
 // hang, they would hold back those that succeed, and their timeouts would then come in a row.
 func (k *caution) noteAnswer(now time.Time) {
 	k.answeredAt = now
 	k.answers++
 	k.running = 0
+	k.failed = 0
 }
 
 // learn notes the answer to any call of the route.
 func (k *caution) learn(c *call, a *provider.Answer, now time.Time) {
 	k.end(c)
+	if c.failed(a) && c.answersBefore == k.answers {
+		k.failed++
+	}
 	// Our own client and a proxy refuse too, but without a RequestId or a code of the provider.
 	// An unknown code is uncertain like an internal error, but may concern only its message.
 	refusedByAPI := a.Said != "" || a.RequestID != "" && a.Kind != store.OutcomeUncertain

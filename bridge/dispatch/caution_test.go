@@ -207,7 +207,7 @@ func TestCautionCountsTheCallsFromBeforeIt(t *testing.T) {
 func TestCautionIgnoresCallsFromBeforeTheLastAnswer(t *testing.T) {
 	hang := func(r *pingRig, takes time.Duration, codes int) {
 		r.callsTake(takes)
-		r.wantRisked(atOnce, r.accept("main", "码1234", codes), codes)
+		r.wantRisked(atOnce, r.acceptWithPrefix("138", "码1234", codes), codes)
 	}
 	answer := func(r *pingRig) {
 		r.callsTake(0)
@@ -224,9 +224,10 @@ func TestCautionIgnoresCallsFromBeforeTheLastAnswer(t *testing.T) {
 				answer(r)
 			}
 		},
-		"their end frees no further call": func(r *pingRig) {
-			hang(r, time.Second, circuitFailures)
+		"they fail after it": func(r *pingRig) {
+			hang(r, time.Second, circuitFailures-2)
 			answer(r)
+			r.fail(lostCall, allCalls)
 			pass(time.Second)
 		},
 	} {
