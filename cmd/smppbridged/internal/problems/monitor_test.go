@@ -403,3 +403,23 @@ func TestMovedClientHasBothReadings(t *testing.T) {
 		})
 	}
 }
+
+func TestOnlyTrafficDelaysAProblem(t *testing.T) {
+	for metric, delayed := range map[string]bool{
+		"bridge_account_binds": false, "bridge_account_outbox_receipts": false, "bridge_submits_total": true,
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			w := newNetwork(t)
+			for i := range 1000 {
+				w.set(fmt.Sprintf("a %s 0 account=%d", metric, i))
+			}
+			s := &sampler{metrics: w.nodes["a"].registry, series: map[*alerts.Measure]*series{}}
+			if err := s.refresh(); err != nil {
+				t.Fatal(err)
+			}
+			if reuse := time.Until(s.expires); (reuse > 0) != delayed {
+				t.Errorf("with 1,000 series of %s, a sample is reused for %v", metric, reuse)
+			}
+		})
+	}
+}

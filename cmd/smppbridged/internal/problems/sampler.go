@@ -23,6 +23,8 @@ const (
 	// each sample is reused for a time that grows with the number of series.
 	reusePer1000Series = 2 * time.Second
 	maxReuse           = 30 * time.Second
+	// These gauges exist also for idle accounts. They do not count, or such accounts would delay problems.
+	accountGauges = "smppbridge_bridge_account_"
 
 	maxObjects = 500 // maximum number of problems that a node reports for one rule
 )
@@ -115,7 +117,9 @@ func (s *sampler) refresh() error {
 	byName, count := map[string][]*dto.Metric{}, 0
 	for _, f := range families {
 		byName[strings.TrimPrefix(f.GetName(), "smppbridge_")] = f.GetMetric()
-		count += len(f.GetMetric())
+		if !strings.HasPrefix(f.GetName(), accountGauges) {
+			count += len(f.GetMetric())
+		}
 	}
 	for _, r := range sampledRules {
 		for _, m := range []*alerts.Measure{&r.Value, &r.Base, &r.Different} {
