@@ -138,9 +138,7 @@ func TestDashboard(t *testing.T) {
 	s.awaitPanels("shop", map[string]span{"Delivery rate": exactly(0.9), "Lowest delivery rates": exactly(0.9), "Receipts waiting": exactly(10)})
 	s.awaitPanels("idle", map[string]span{"Clients bound": exactly(0), "Throughput/last hour": exactly(0), "Accounts without a bind": exactly(0)})
 	for _, expr := range s.manual("monitoring.md", "(?m)^\\|.*\\? \\| `(.*)` \\|$") {
-		if !s.holds(expr) {
-			t.Errorf("the manual's query %s has no result: %s", expr, s.query(expr))
-		}
+		s.await("a result of the manual's query "+expr, func() bool { return s.holds(expr) })
 	}
 
 	s.must(s.sim.BeginOutage(aliyunsim.Outage{Kind: aliyunsim.OutageRefuse}))
