@@ -22,7 +22,7 @@ type resultMetrics struct {
 	policy                *policy.Current
 	streaks               *streak.Counts
 	byAccount, byTemplate *prometheus.CounterVec
-	unroutable            *prometheus.CounterVec
+	unroutable, kept      *prometheus.CounterVec
 }
 
 func newResultMetrics(current *policy.Current, streaks *streak.Counts, reg prometheus.Registerer) *resultMetrics {
@@ -37,6 +37,10 @@ func newResultMetrics(current *policy.Current, streaks *streak.Counts, reg prome
 		byAccount:  counter("smppbridge_bridge_results_total", "account"),
 		byTemplate: counter("smppbridge_bridge_template_results_total", "template"),
 		unroutable: unroutable.Counter(reg),
+		kept: promauto.With(reg).NewCounterVec(prometheus.CounterOpts{
+			Name: "smppbridge_bridge_kept_results_total",
+			Help: "The failures in smppbridge_bridge_results_total that are unmatched texts of an account with keep_unmatched.",
+		}, []string{"account"}),
 	}
 }
 
@@ -58,6 +62,10 @@ func (m *resultMetrics) count(f store.FinalCount) {
 		accountRemoved := p != nil && p.Accounts[f.Account] == nil
 		if !accountRemoved && !f.Joined && f.Template != "" {
 			m.unroutable.WithLabelValues(f.Template).Add(float64(f.Count)) // The policy had it at the submit.
+		}
+		keeps := p != nil && !accountRemoved && p.Accounts[f.Account].KeepUnmatched
+		if keeps && f.Template == "" { // The console's figure of kept texts has the same rule.
+			m.kept.WithLabelValues(f.Account).Add(float64(f.Count))
 		}
 		return
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"smppbridge/bridge/policy"
 	"smppbridge/bridge/provider"
 	"smppbridge/smpp"
 	"smppbridge/store"
@@ -125,5 +126,23 @@ func TestHandsetTimeOmitsDryRuns(t *testing.T) {
 		pass(time.Second)
 		wantValue(t, "simulated deliveries", r.metric("results_total", "state=delivered"), 1)
 		wantValue(t, "timed deliveries", r.metric("handset_seconds"), 0)
+	})
+}
+
+func TestKeptTextsAreCountedApartFromOtherFailures(t *testing.T) {
+	inKept(t, "dedupe: 1h", func(t *testing.T, r *rig, e *esme) {
+		e.accepted(labText)
+		e.acceptedInParts(phoneOf(1))
+		r.bind("plain", smpp.Transmitter).acceptedInParts(phoneOf(2))
+
+		r.putKept("dedupe: 1h", labTemplate)
+		r.halt(policy.PauseRoute, "main", policy.PauseHold)
+		e.accepted(labText, phoneOf(3))
+		r.putKept("dedupe: 1h", "") // The waiting message loses its template.
+		r.letGo(policy.PauseRoute, "main")
+		pass(time.Minute)
+
+		wantValue(t, "results with err 031", r.metric("results_total", "error=031"), 4)
+		wantValue(t, "kept texts among them", r.series("kept_results_total"), `{account="lab"} 2`)
 	})
 }

@@ -28,7 +28,7 @@ func TestGeneratedFileIsCurrent(t *testing.T) {
 }
 
 // accountMetric matches a metric that has the label account, and the beginning of its selector.
-var accountMetric = regexp.MustCompile(`smppbridge_bridge_(?:account_\w+|results_total|submits_total|unmatched_total|budget_\w+)(\{account=~"\$account")?`)
+var accountMetric = regexp.MustCompile(`smppbridge_bridge_(?:account_\w+|(?:kept_)?results_total|submits_total|unmatched_total|budget_\w+)(\{account=~"\$account")?`)
 
 func TestEveryPanelIsComplete(t *testing.T) {
 	titles := map[string]bool{}

@@ -64,7 +64,7 @@ func overview() []panel {
 		colors: []threshold{{0.001, "green"}},
 	}, {
 		style: headline, title: "Delivery rate", unit: "percentunit", noValue: "no results",
-		description: "Delivered share of the last hour's results. Waiting and cancelled messages do not count. Dry runs count as delivered.",
+		description: "Delivered share of the last hour's results. Waiting, kept and cancelled messages do not count. Dry runs count as delivered.",
 		queries:     []query{q(deliveryRate(""), "delivered")},
 		colors:      deliveryColors(),
 	}, {

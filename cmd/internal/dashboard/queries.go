@@ -13,13 +13,16 @@ import (
 //
 //  1. The node has restarted within the step, so the whole value is new.
 //  2. The series existed before the step. Its last sample counts, also if the node has died since.
-//  3. The series is new, if the node was scraped without it or has just started. After a failed
-//     scrape or in a new Prometheus, it can hold old events, and is left out for one step.
+//  3. Likewise, but the scrape before the step has failed. So an earlier sample of the same process counts.
+//  4. The series is new, if the node was scraped without it or has just started. After five minutes
+//     without a scrape, or in a new Prometheus, it can hold old events, and is left out for one step.
 func growth(counter, step string) string {
-	const terms = "COUNTER and on (instance) process_start_time_seconds != process_start_time_seconds offset STEP" +
+	const terms = "COUNTER and on (instance) STARTED != STARTED offset STEP" +
 		" or last_over_time(COUNTER[STEP]) - COUNTER offset STEP >= 0" +
-		" or last_over_time(COUNTER[STEP]) and on (instance) (up offset STEP == 1 or process_start_time_seconds > time() - 300)"
-	return strings.NewReplacer("COUNTER", counter, "STEP", step).Replace(terms)
+		" or last_over_time(COUNTER[STEP]) - last_over_time(COUNTER[5m] offset STEP) >= 0" +
+		" and on (instance) up offset STEP == 0 and on (instance) last_over_time(STARTED[STEP]) == last_over_time(STARTED[5m] offset STEP)" +
+		" or last_over_time(COUNTER[STEP]) and on (instance) (max_over_time(up[5m] offset STEP) == 1 or STARTED > time() - 300)"
+	return strings.NewReplacer("COUNTER", counter, "STEP", step, "STARTED", "process_start_time_seconds").Replace(terms)
 }
 
 // perInterval returns a counter's events in each interval of a graph, summed by the labels.
@@ -32,16 +35,24 @@ func events(counter, labels string) string { return perInterval(counter, labels)
 
 // within returns a counter's events in a period up to now, summed by the labels.
 func within(period, counter, labels string) string {
-	const step = "15s"
-	return fmt.Sprintf("sum_over_time((sum by (%s) (%s))[%s:%s])", labels, growth(counter, step), period, step)
+	return sumOfSteps(period, growth(counter, statStep), labels)
+}
+
+// statStep is the step in which stat panels add up the growth of counters.
+const statStep = "15s"
+
+func sumOfSteps(period, expr, labels string) string {
+	return fmt.Sprintf("sum_over_time((sum by (%s) (%s))[%s:%s])", labels, expr, period, statStep)
 }
 
 // deliveryRate returns the delivered share of the last hour's results. It is 0 if all have failed,
-// and absent without a result.
+// and absent without a result. Like the console, it leaves out kept texts, because their copies count.
 func deliveryRate(labels string) string {
 	const results = `smppbridge_bridge_results_total{account=~"$account",`
 	delivered := within("1h", results+`state="delivered"}`, labels)
-	all := within("1h", results+`state!="cancelled"}`, labels)
+	ended := growth(results+`state!="cancelled"}`, statStep)
+	kept := growth("smppbridge_bridge_kept_results_total"+ofAccount, statStep)
+	all := sumOfSteps("1h", fmt.Sprintf("%s or -1 * (%s)", ended, kept), labels)
 	return fmt.Sprintf("(%s or 0 * %s) / (%[2]s > 0)", delivered, all)
 }
 

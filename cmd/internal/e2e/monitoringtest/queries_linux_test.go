@@ -40,14 +40,19 @@ func TestDashboardCountsEachFailureOnce(t *testing.T) {
 		failures, up, started string
 		want                  float64
 	}{
-		"new series":                 {"_x10 1x10", always, longAgo, 1},
-		"series grows":               {"7x10 8x9", always, longAgo, 1},
-		"node dies":                  {"_x10 1 stale", "1x10 0x9", "-9999x10 stale", 1},
-		"restart, then same value":   {"_x5 1x15", always, "-9999x9 570x10", 2},
-		"restart, then no failure":   {"_x5 1x4 stale", always, "-9999x9 570x10", 1},
-		"failure before the scrapes": {"_x10 1x10", "0x9 1x10", "_x10 570x10", 1},
-		"failed scrape":              {"7x9 stale 7x9", "1x9 0 1x9", "-9999x9 stale -9999x9", 0},
-		"new Prometheus":             {"_x10 7x10", "_x10 1x10", "_x10 -9999x10", 0},
+		"new series":                    {"_x10 1x10", always, longAgo, 1},
+		"series grows":                  {"7x10 8x9", always, longAgo, 1},
+		"node dies":                     {"_x10 1 stale", "1x10 0x9", "-9999x10 stale", 1},
+		"restart, then same value":      {"_x5 1x15", always, "-9999x9 570x10", 2},
+		"restart, then no failure":      {"_x5 1x4 stale", always, "-9999x9 570x10", 1},
+		"failure before the scrapes":    {"_x10 1x10", "0x9 1x10", "_x10 570x10", 1},
+		"failed scrape":                 {"7x9 stale 7x9", "1x9 0 1x9", "-9999x9 stale -9999x9", 0},
+		"failed scrape after a start":   {"_x6 1 stale 1x12", "0x4 1x1 0 1x12", "_x5 290x1 stale 290x12", 1},
+		"new in a failed scrape":        {"_x11 1x9", "1x9 0 1x9", "-9999x9 stale -9999x9", 1},
+		"grows in a failed scrape":      {"7x9 stale 8x9", "1x9 0 1x9", "-9999x9 stale -9999x9", 1},
+		"restart with a failed scrape":  {"_x5 1x4 stale 1x9", "1x9 0 1x9", "-9999x9 stale 630x9", 2},
+		"restart, then a later failure": {"_x5 1x4 stale _ 1x8", always, "-9999x9 570x10", 2},
+		"new Prometheus":                {"_x10 7x10", "_x10 1x10", "_x10 -9999x10", 0},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := &site{t: t, dir: t.TempDir()}
@@ -77,6 +82,20 @@ func TestDeliveryRateWithoutDeliveries(t *testing.T) {
 		`smppbridge_bridge_results_total{instance="a",account="shop",state="failed"}`: "_x5 1x80",
 		`up{instance="a"}`: "1x85",
 	}, wantSample(rate, "10m", "{}", 0), wantSample("absent("+rate+")", "80m", "{}", 1))
+}
+
+// Of eleven results with err 031, ten are kept texts. Their copies are among the nine deliveries.
+func TestDeliveryRateLeavesOutKeptTexts(t *testing.T) {
+	needPrograms(t)
+	s := &site{t: t, dir: t.TempDir()}
+	rate := withVariables(s.panelQuery("Delivery rate"), ".*", time.Minute)
+	byAccount := withVariables(s.panelQuery("Lowest delivery rates"), ".*", time.Minute)
+	s.promtool(nil, map[string]string{
+		`smppbridge_bridge_results_total{instance="a",account="shop",state="failed",error="031"}`:    "_x2 10x5 11x12",
+		`smppbridge_bridge_kept_results_total{instance="a",account="shop"}`:                          "_x2 10x18",
+		`smppbridge_bridge_results_total{instance="a",account="shop",state="delivered",error="000"}`: "_x10 9x10",
+		`up{instance="a"}`: "1x20",
+	}, wantSample("absent("+rate+")", "5m", "{}", 1), wantSample(rate, "20m", "{}", 0.9), wantSample(byAccount, "20m", `{account="shop"}`, 0.9))
 }
 
 func TestLegendsPreferNodeNames(t *testing.T) {
