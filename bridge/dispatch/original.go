@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"smppbridge/bridge/counterpart"
+	"smppbridge/bridge/internal/sentparams"
 	"smppbridge/bridge/provider"
 	"smppbridge/configs"
 	"smppbridge/store"
@@ -18,7 +19,8 @@ func (c *call) request(outID string, before time.Time) provider.Call {
 		Recipients: make([]provider.Recipient, len(c.members))}
 	for i := range c.members {
 		p, to := &c.members[i], &req.Recipients[i]
-		*to = provider.Recipient{Phone: p.Message.Phone, SignName: p.Message.SignName, Params: p.Message.Params}
+		params := sentparams.For(req.Kind, &t.Template, p.Message.Params)
+		*to = provider.Recipient{Phone: p.Message.Phone, SignName: p.Message.SignName, Params: params}
 		if req.Kind != configs.KindDysmsapi {
 			to.International = p.routes.Account.InternationalNumber(&p.Message)
 		}

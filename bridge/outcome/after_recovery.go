@@ -11,6 +11,7 @@ import (
 	"time"
 	"unicode"
 
+	"smppbridge/bridge/internal/sentparams"
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/provider"
 	"smppbridge/store"
@@ -58,11 +59,11 @@ func (o *Outcomes) decideHeld(ctx context.Context, it *store.DueItem, a *store.A
 // message's possible routes cannot be queried.
 func (o *Outcomes) findHeld(ctx context.Context, it *store.DueItem, a *store.Attempt) (found provider.Found, own bool, err error) {
 	pol := o.policy.Load()
-	m := withTemplate(pol, it.Message)
-	acct := pol.Accounts[m.Account]
+	acct := pol.Accounts[it.Message.Account]
 	var unasked error
 	since := min(a.Begun, it.Status.AcceptedAt)
 	for _, route := range routesToSearch(pol, a) {
+		m := asSent(pol, route, it.Message)
 		switch err := o.routes.checkRoute(pol, route, since); {
 		// The route may have switched to another Alibaba Cloud account, so the query below may
 		// miss the SMS.
@@ -104,11 +105,16 @@ func (o *Outcomes) findHeld(ctx context.Context, it *store.DueItem, a *store.Att
 	return found, own, unasked
 }
 
-// withTemplate returns m with its template and values, which a long message does not store.
-func withTemplate(pol *policy.Policy, m store.Message) store.Message {
+// asSent returns m with the template and the values that a call on the route carries. A long
+// message stores neither.
+func asSent(pol *policy.Policy, route string, m store.Message) store.Message {
 	if acct := pol.Accounts[m.Account]; m.TemplateCode == "" && acct != nil {
 		// The error is ignored, because a message without a matching template cannot have been sent.
 		_, _ = acct.MatchJoined(&m)
+	}
+	r, t := pol.Routes[route], pol.Templates[m.TemplateCode]
+	if r != nil && t != nil {
+		m.Params = sentparams.For(r.Kind, &t.Template, m.Params)
 	}
 	return m
 }

@@ -62,7 +62,7 @@ func (o *Outcomes) askUncertain(ctx context.Context, pol *policy.Policy, q *quer
 		firstCall = q.Status.AcceptedAt
 	}
 	callAge, known := o.stamps.maxAge(firstCall)
-	m := withTemplate(pol, q.Message)
+	m := asSent(pol, a.Route, q.Message)
 	mayBeOurs := func(s provider.SentSMS) bool {
 		isOlder := known && s.MinAge > callAge+olderThanCall
 		// A gateway with the node's wrong clock makes our own row seem older.
