@@ -27,6 +27,9 @@ type results struct {
 	late   []message // oldest first
 }
 
+// sameText is the text of all messages, so a further loss at one phone is a repeat.
+var sameText = []byte("text")
+
 type message struct {
 	call     store.AttemptID
 	calledAt int64
@@ -71,7 +74,7 @@ func (r *results) now() int64 { return max(time.Now().UnixMilli(), r.last.called
 
 func (r *results) end(m message, ending store.Ending, err string, reported bool) {
 	x := store.PhoneResult{Account: Account, Phone: m.phone, Route: Route, Ending: ending, Err: err, AcceptedAt: m.calledAt, At: r.now()}
-	r.counts.ObserveEnd(x, m.calledAt, Template, nil, reported)
+	r.counts.ObserveEnd(x, m.calledAt, Template, sameText, reported)
 	if reported {
 		r.counts.ObserveReport(Route, m.phone, m.call, m.calledAt, x.At)
 	}
