@@ -51,7 +51,9 @@ const (
 
 	// In this space of the registry, each problem that the group knows has its sentence.
 	space = "notified"
-	// In this one, it has its extent, unless that is 0.
+	// Backlogs have this space instead. A leader of 0.10.0 would not find their problems, and post all-clears.
+	backlogSpace = "notified-backlogs"
+	// In this one, each problem has its extent, unless that is 0.
 	extentSpace = "notified-extent"
 	// This record exists while the last post of any member has failed. A new leader then goes on
 	// warning, and tries the robot until it works.
@@ -174,16 +176,11 @@ func (n *Notifier) Lead(ctx context.Context) error {
 
 func (t *term) round(ctx context.Context) error {
 	if t.known == nil {
-		records, err := t.opts.Store.Records(space, "", maxKnown)
+		known, err := t.load()
 		if err != nil {
 			return err
 		}
-		t.known = map[string]*told{}
-		for _, r := range records {
-			stored, _ := t.opts.Store.Record(extentSpace, r.Key)
-			extent, _ := strconv.Atoi(string(stored.Value))
-			t.known[r.Key] = &told{sentence: string(r.Value), extent: extent}
-		}
+		t.known = known
 	}
 	list, err := t.opts.Problems(ctx)
 	if err != nil {
@@ -192,7 +189,8 @@ func (t *term) round(ctx context.Context) error {
 	t.rounds++
 	changes := append(t.started(list), t.ended(list)...)
 	changes = changes[:min(len(changes), maxChanges)]
-	if !t.failed && len(changes) == 0 || t.rounds < t.retryAt {
+	hasNoNews := !t.failed && len(changes) == 0
+	if hasNoNews || t.rounds < t.retryAt {
 		return nil
 	}
 	err = t.post(ctx, t.text(changes))
@@ -208,6 +206,23 @@ func (t *term) round(ctx context.Context) error {
 		t.note(c)
 	}
 	return nil
+}
+
+// load returns the problems that earlier leaders have posted.
+func (t *term) load() (map[string]*told, error) {
+	known := map[string]*told{}
+	for _, name := range []string{space, backlogSpace} {
+		records, err := t.opts.Store.Records(name, "", maxKnown)
+		if err != nil {
+			return nil, err
+		}
+		for _, r := range records {
+			stored, _ := t.opts.Store.Record(extentSpace, r.Key)
+			extent, _ := strconv.Atoi(string(stored.Value))
+			known[r.Key] = &told{sentence: string(r.Value), extent: extent}
+		}
+	}
+	return known, nil
 }
 
 // note records a change that needs no further post.
@@ -235,13 +250,28 @@ const variantMark = "#"
 // objectOf returns the part of a key before the alert's name.
 func objectOf(key string) string { return key[:strings.LastIndexByte(key, '/')+1] }
 
+// alertOf returns the alert and the variant of a key.
+func alertOf(key string) (_ *alerts.Alert, variant string) {
+	name, variant, _ := strings.Cut(strings.TrimPrefix(key, objectOf(key)), variantMark)
+	return alerts.Of(name), variant
+}
+
+// spaceOf returns the space that has the sentence of a key.
+func spaceOf(key string) string {
+	if alert, _ := alertOf(key); alert.Remainder != "" {
+		return backlogSpace
+	}
+	return space
+}
+
 // started returns the problems that are new, or larger than the group knows.
 func (t *term) started(list adminapi.Problems) (changes []change) {
 	for _, p := range list.Problems {
 		if p.Severity != adminapi.SeveritySerious || p.Pending {
 			continue
 		}
-		key, words := keyOf(p), "notify.started"
+		key := keyOf(p)
+		words := "notify.started"
 		if known := t.known[key]; known != nil && known.extent != emptied {
 			if p.Extent <= known.extent {
 				t.watchShrinking(key, p.Extent)
@@ -251,7 +281,8 @@ func (t *term) started(list adminapi.Problems) (changes []change) {
 		}
 		sentence, next := p.In(t.words.Code)
 		if provider.IsMainlandMobile(p.Object) { // an account can be named after a phone number
-			sentence, next = provider.MaskNumbersIn(sentence), provider.MaskNumbersIn(next)
+			sentence = provider.MaskNumbersIn(sentence)
+			next = provider.MaskNumbersIn(next)
 		}
 		sentence = strings.ToValidUTF8(sentence[:min(len(sentence), maxSentence)], "")
 		text := t.words.Text(words, sentence, wording.MinuteOnDay(p.Since, list.At), next)
@@ -295,8 +326,7 @@ func (t *term) ended(list adminapi.Problems) (changes []change) {
 	}
 	for _, key := range slices.Sorted(maps.Keys(t.known)) {
 		known := t.known[key]
-		name, variant, _ := strings.Cut(strings.TrimPrefix(key, objectOf(key)), variantMark)
-		alert := alerts.Of(name)
+		alert, variant := alertOf(key)
 		if listed[key] {
 			known.recovered = time.Time{}
 		}
@@ -344,14 +374,16 @@ func (t *term) text(changes []change) string {
 
 func (t *term) save(ctx context.Context) error {
 	put := &store.Put{}
-	if len(t.unsaved) == 0 && !t.failedUnsaved || t.opts.Store.ClusterVersion() < store.Since(put) {
+	isSaved := len(t.unsaved) == 0 && !t.failedUnsaved
+	if isSaved || t.opts.Store.ClusterVersion() < store.Since(put) {
 		return nil
 	}
 	if t.failedUnsaved {
 		put.Items = append(put.Items, failureItem(t.failed))
 	}
 	for key := range t.unsaved {
-		sentence, extent := store.PutItem{Space: space, Key: key}, store.PutItem{Space: extentSpace, Key: key}
+		sentence := store.PutItem{Space: spaceOf(key), Key: key}
+		extent := store.PutItem{Space: extentSpace, Key: key}
 		if known := t.known[key]; known != nil {
 			sentence.Value = []byte(known.sentence)
 			if known.extent != 0 {
