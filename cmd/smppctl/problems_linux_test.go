@@ -24,6 +24,16 @@ func TestTerminalPutsTheCauseFirstAndANoticeOnce(t *testing.T) {
 		t.Errorf("in a pipe: %s, want %s", got, want)
 	}
 
+	addr, _ = startFakeNode(t, "GET /v1/problems", `{"problems":[
+		{"name":"SmppbridgeTextsUnsent","severity":"serious","kind":"account","object":"a","en":"Lost","next_en":"Open one."},
+		{"name":"SmppbridgeTextsUnsent","severity":"serious","kind":"account","object":"b","en":"They wait","next_en":"Raise it."},
+		{"name":"SmppbridgeTextsUnsent","severity":"serious","kind":"account","object":"c","en":"They wait","next_en":"Raise it."},
+		{"name":"SmppbridgeRouteFails","severity":"serious","kind":"route","object":"main","en":"It fails","next_en":"Repair it."},
+		{"name":"SmppbridgeRouteFails","severity":"serious","kind":"route","object":"spare","en":"It fails","next_en":"Repair it too."}]}`)
+	if got, want := order(n.onTerminal("problems --http "+addr)), "It fails, It fails, They wait, They wait, Repair it, Open one, Raise it"; got != want {
+		t.Errorf("with waiting and lost texts: %s, want %s", got, want)
+	}
+
 	addr, _ = startFakeNode(t, "POST /v1/accounts/lab/kept/list", `{"waiting":2,"wordings":[{"state":"needs_template","numbers":[7,9],
 		"same_text":true,"wording":"停课","texts":[{"phone":"13900000001","text":"停课"},{"phone":"13900000002","text":"停课"}]}]}`)
 	list := "kept list lab --unmasked --http " + addr

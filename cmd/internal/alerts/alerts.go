@@ -184,6 +184,11 @@ func Of(name string) *Alert {
 // FullName returns the name that Prometheus and the admin API show.
 func (a *Alert) FullName() string { return prefix + a.Name }
 
+// HasSeparateProblems reports whether one object can have several problems of the alert.
+func (a *Alert) HasSeparateProblems() bool {
+	return slices.ContainsFunc(a.Conditions, func(c *Condition) bool { return c.Separate })
+}
+
 // OnlyInPrometheus reports whether a node never lists the alert.
 func (a *Alert) OnlyInPrometheus() bool { return len(a.Conditions) == 0 }
 

@@ -5,6 +5,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -116,13 +117,17 @@ func printRunbookLinks(cmd *cobra.Command, node adminapi.Client, problems []admi
 	language := cli.LanguageOf(cmd)
 	table := cli.NewTable(cmd.OutOrStdout())
 	table.Rowf("\n%s", cli.Translate(cmd, "problems.runbook"))
-	listed := map[string]bool{}
+	steps := map[string][]string{} // by alert
 	add := func(name, next string) {
-		if listed[name] {
+		alert := alerts.Of(name)
+		earlier, isListed := steps[name]
+		// Kept texts that wait need the opposite of those that are lost.
+		isOtherStep := alert.HasSeparateProblems() && next != "" && !slices.Contains(earlier, next)
+		if isListed && !isOtherStep {
 			return
 		}
-		listed[name] = true
-		table.Rowf("  %s\t%s", name, runbookLink(node, alerts.Of(name), language))
+		steps[name] = append(earlier, next)
+		table.Rowf("  %s\t%s", name, runbookLink(node, alert, language))
 		if next != "" { // An older node has none.
 			table.Rowf("  \t%s", next)
 		}
