@@ -82,6 +82,9 @@ func statisticsPage(r *request) error {
 	if err != nil {
 		return err
 	}
+	if counts.Total.Failed > 0 {
+		v.noteKept(r, f)
+	}
 	query := r.URL.Query()
 	v.Currency = r.currency()
 	for _, by := range groupings {
@@ -105,6 +108,17 @@ func statisticsPage(r *request) error {
 	v.Prices = r.linkTo("/statistics/prices", "prices.label")
 	v.ExportURL = "/statistics/export.csv?" + query.Encode()
 	return r.render(page{Template: "statistics.html", Title: r.t("nav.statistics"), View: v})
+}
+
+// noteKept explains why the share is lower than that of the overview.
+func (v *statisticsView) noteKept(r *request, f journal.Filter) {
+	var kept int64
+	for _, g := range r.keptCounts(everyMinute, f) {
+		kept += g.Failed
+	}
+	if kept > 0 {
+		v.Notes = append(v.Notes, r.t("statistics.kept", kept))
+	}
 }
 
 // row links an account to its templates, and a template to its accounts.

@@ -135,6 +135,7 @@ func TestKeptTextsHaveTheirOwnFigure(t *testing.T) {
 		addShippedTemplate(c).submit(200, "Send 2")
 		wantFigures("/", "accepted=4 delivered=2 failed=0 kept=2", "100.0%")
 		wantFigures("/accounts/otp", "accepted=4 delivered=2 failed=0 kept=2", "100.0%")
+		c.browse(200, "/statistics").shows("50.0%", "Kept texts: 2.")
 
 		// These failures also have err 031: one of an account without the key, and three that the provider refuses.
 		submitLong(s.Bind("narrow", smpp.Transmitter), keptPhone(2), "没有模板，"+strings.Repeat("长", 40))
