@@ -49,7 +49,10 @@ func (a *Acceptor) reportKept(s *submission) {
 // countDeclinedOffer counts the text of a list if it is refused although the policy has offered to keep
 // it. The policy has reported it as kept.
 func (a *Acceptor) countDeclinedOffer(s *submission) {
-	isDeclined := func(r Result) bool { return kept.IsOffer(r.Err) || r.Err != nil && errors.Is(r.Err, s.unmatched) }
+	isDeclined := func(r Result) bool {
+		isOverDayLimit := r.Err != nil && errors.Is(r.Err, s.unmatched)
+		return kept.IsOffer(r.Err) || isOverDayLimit
+	}
 	if slices.ContainsFunc(s.direct.results, isDeclined) {
 		a.metrics.refusedTexts.WithLabelValues(s.account.SystemID).Inc()
 	}

@@ -100,7 +100,8 @@ func (c *Current) MaySend(p *Policy, m *store.Message, s *store.Status, now time
 	matchedNow := m.TemplateCode == ""
 	t, routes, err := p.TemplateAndRoutes(m)
 	if err != nil {
-		if matchedNow && s.Attempt == 0 && p.keepsLongText(m, err) {
+		isFirstMatch := matchedNow && s.Attempt == 0
+		if isFirstMatch && p.keepsLongText(m, err) {
 			err = keepableError{err}
 		}
 		c.ReportRefusedText(m.Account, err)

@@ -103,7 +103,8 @@ func (c *Current) ReportRefusedText(account string, err error) {
 	if e, ok := errors.AsType[*textError](err); ok && c.hooks.Unmatched != nil {
 		c.hooks.Unmatched(account, e.text, 0)
 	}
-	limiter, now := c.refusals.of(account), c.node.Steady()
+	limiter := c.refusals.of(account)
+	now := c.node.Steady()
 	if addNearest != nil {
 		if !limiter.maySearch(now) {
 			return

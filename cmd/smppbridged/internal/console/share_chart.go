@@ -43,14 +43,17 @@ func newShareChart(r *request, code string) shareChart {
 		}
 	}
 	c.Curve = shareCurve(intervals)
-	f.Since, f.Before = f.Since.AddDate(0, 0, -usualDays), f.Since
+	f.Before = f.Since
+	f.Since = f.Since.AddDate(0, 0, -usualDays)
 	// The error is ignored. The chart is then drawn without the band.
 	days, _ := r.sharedCounts(usualEvery, f, "day")
 	top, bottom := 100.0, 0.0
 	for _, day := range days.Groups {
 		if day.Results() > 0 {
-			top, bottom = min(top, undeliveredPercent(day.Sums)), max(bottom, undeliveredPercent(day.Sums))
-			c.BandTop, c.BandHeight = top, max(bottom-top, 2)
+			top = min(top, undeliveredPercent(day.Sums))
+			bottom = max(bottom, undeliveredPercent(day.Sums))
+			c.BandTop = top
+			c.BandHeight = max(bottom-top, 2)
 		}
 	}
 	return c

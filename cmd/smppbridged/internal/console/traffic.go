@@ -287,7 +287,9 @@ func (r *request) usual(f journal.Filter) usualTraffic {
 		f.Since = start.AddDate(0, 0, -ago)
 		f.Before = f.Since.Add(time.Hour)
 		counts, err := r.sharedCounts(usualEvery, f, "err")
-		if err != nil || overlapsGap(counts.Missing, f.Since, f.Before) || u.Accepted+counts.Total.Accepted == 0 {
+		isIncomplete := err != nil || overlapsGap(counts.Missing, f.Since, f.Before)
+		isBeforeFirstMessage := u.Accepted+counts.Total.Accepted == 0
+		if isIncomplete || isBeforeFirstMessage {
 			continue
 		}
 		u.Days++

@@ -74,7 +74,9 @@ func (r *request) newBarChart(t traffic, x scale, bars []tally) (c barChart) {
 	at := func(bar int) time.Time { return f.Since.Add(time.Duration(bar) * x.step) }
 	label := func(bar int) string { return wording.FormatTime(at(bar), x.label) }
 	end := func(bar int) time.Time { return slices.MinFunc([]time.Time{at(bar), f.Before}, time.Time.Compare) }
-	c.Width, c.Height, c.RowWidth = len(bars)*barWidth, barChartHeight, x.perRow*barWidth
+	c.Width = len(bars) * barWidth
+	c.Height = barChartHeight
+	c.RowWidth = x.perRow * barWidth
 	daily := x.column == "day"
 	refused := make([]refusals.Sum, len(bars))
 	for _, bar := range t.Refused.Bars {

@@ -35,7 +35,9 @@ type adminListener struct {
 // startAdmin opens the TCP port of the admin listener. It starts first and stops last, so that
 // an operator can watch startup and shutdown.
 func (n *Node) startAdmin(context.Context) error {
-	a, cfg, mux := &n.admin, n.opts.HTTP, n.admin.api.Routes()
+	a := &n.admin
+	cfg := n.opts.HTTP
+	mux := a.api.Routes()
 	pages, err := console.New(console.Config{
 		API: access.Authorize(mux, mux), Guard: a.guard, OIDC: cfg.OIDC.Issuer != "", Texts: n.opts.Journal.Texts,
 		Node: n.opts.NodeID, Version: buildinfo.Version(), Log: n.log, Now: time.Now,
@@ -46,14 +48,17 @@ func (n *Node) startAdmin(context.Context) error {
 		return err
 	}
 	handler := admin.GuardHosts(cfg, a.explainWrongPort(pages.Wrap(mux, a.guard.Wrap(mux, mux))), pages.RefuseOtherSite())
-	a.server, a.socket = n.newHTTPServer("admin", handler), n.newHTTPServer("admin_socket", handler)
+	a.server = n.newHTTPServer("admin", handler)
+	a.socket = n.newHTTPServer("admin_socket", handler)
 	if cfg.TLS.Used() {
-		if a.certificates, err = nodefiles.HTTPCertificates("http.tls", cfg.TLS, n.log); err != nil {
+		a.certificates, err = nodefiles.HTTPCertificates("http.tls", cfg.TLS, n.log)
+		if err != nil {
 			return err
 		}
 		a.server.TLSConfig = a.certificates.Config()
 	}
-	if n.HTTPAddr, err = n.serveHTTP("admin HTTP", cfg.Listen, a.server, a.socket); err == nil && a.certificates != nil {
+	n.HTTPAddr, err = n.serveHTTP("admin HTTP", cfg.Listen, a.server, a.socket)
+	if err == nil && a.certificates != nil {
 		watchHTTPCertificates(a.server, a.certificates, n.Registry, "admin")
 	}
 	return err

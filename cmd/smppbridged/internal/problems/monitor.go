@@ -173,7 +173,8 @@ func (m *Monitor) collect(ctx context.Context) (byRule map[string][]reading, fai
 // combine applies the rule to the readings of all nodes that answered. It adds up the increases
 // of counters and the partial gauges, and takes the maximum of other gauges.
 func combine(r *alerts.Condition, readings []reading, nodes int) (list []finding) {
-	totals, lowest := map[string]reading{}, math.Inf(1)
+	totals := map[string]reading{}
+	lowest := math.Inf(1)
 	for _, x := range readings {
 		t := totals[x.Object]
 		t.Value = total(r.Value, t.Value, x.Value)
@@ -183,7 +184,9 @@ func combine(r *alerts.Condition, readings []reading, nodes int) (list []finding
 	}
 	for object, t := range totals {
 		isLowest := len(readings) >= nodes && t.Value == lowest
-		if !r.Holds(t.Value, t.Base) || t.Value < r.AtLeast || r.Test == alerts.AboveOtherNode && isLowest {
+		holds := r.Holds(t.Value, t.Base) && t.Value >= r.AtLeast
+		isAboveNoNode := r.Test == alerts.AboveOtherNode && isLowest
+		if !holds || isAboveNoNode {
 			continue
 		}
 		if r.Test == alerts.ShareAbove {

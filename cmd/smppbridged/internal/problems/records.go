@@ -87,11 +87,13 @@ func (m *Monitor) offerChanges() {
 	for id, f := range open {
 		stored, isStored := m.stored[id]
 		hasMoreEvents := f.rule.HasEventTime() && f.Value > stored.Value
-		if !isStored || hasMoreEvents || f.failed.Sub(stored.failed) > rewriteAfter {
+		lags := f.failed.Sub(stored.failed) > rewriteAfter
+		if !isStored || hasMoreEvents || lags {
 			outdated[f.key()] = true
 		}
 	}
-	groups, items := byProblem(open), []store.PutItem{}
+	groups := byProblem(open)
+	var items []store.PutItem
 	for key := range outdated {
 		items = append(items, store.PutItem{Space: space, Key: key.String(), Value: encode(groups[key])})
 	}

@@ -24,7 +24,8 @@ func (m *Monitor) track(found []finding, e evidence, now time.Time) {
 		if f.rule.Partly != nil {
 			// A new leader knows nothing until its first call, so the last verdict stands.
 			worked := before.Severity == adminapi.SeverityWarning || !before.isOpen()
-			if e.isOver(f) || worked && len(e.of(f.rule.Over, f.Object)) == 0 {
+			stillWorks := worked && len(e.of(f.rule.Over, f.Object)) == 0
+			if e.isOver(f) || stillWorks {
 				if active[f.id].Severity == adminapi.SeveritySerious {
 					continue // It is listed as recovered.
 				}

@@ -130,10 +130,12 @@ func (n *Node) Play(e Event) {
 		n.noteIfNew("overload", e)
 	case NoBalance, KeyRevoked:
 		n.accept()
-		n.waiting, n.refusal = append(n.waiting, time.Now()), e
+		n.waiting = append(n.waiting, time.Now())
+		n.refusal = e
 		n.refuseCall()
 		n.noteDistinct(calledPhones, e)
-		if n.refused++; n.refused > 1 || n.series["aliyun_calls_total"+route+" code=OK"] == 0 {
+		n.refused++
+		if n.refused > 1 || n.series["aliyun_calls_total"+route+" code=OK"] == 0 {
 			n.series["bridge_route_refused"+route] = 1
 		}
 	case OptedOut:
@@ -156,7 +158,9 @@ func (n *Node) Play(e Event) {
 		n.note("new_submit", true, 100)
 		n.note("long_text", true, 100)
 	case Login:
-		n.failed["login"], n.failed["any_login"], n.lastSuccess["login"] = nil, nil, time.Now()
+		n.failed["login"] = nil
+		n.failed["any_login"] = nil
+		n.lastSuccess["login"] = time.Now()
 	case WrongPassword:
 		n.note("login", true, 100)
 		n.note("any_login", true, 100)
