@@ -65,6 +65,7 @@ explain.unsigned: ["The text has no usable signature", "内容中没有可用的
 explain.name_account: ["Enter the account, which can add its own signature. Or begin the text with a signature of the policy in 【】.", "请填写账号，以使用该账号的默认签名；或在内容开头加上策略中已有的【签名】。"]
 explain.signature: ["Signature", "签名"]
 explain.params: ["Parameters", "参数"]
+explain.sent_params: ["Parameters as sent", "实际发送的参数"]
 explain.similar: ["The most similar templates", "最相近的模板"]
 explain.difference: ["First difference", "第一处差异"]
 explain.fits: ["none", "无"]
