@@ -11,10 +11,11 @@ import (
 // checkLimits checks promise 5. It counts only what has certainly counted. The functions whose
 // names have "May" count all that can have counted, and tell whether a limit explains a refusal.
 func (j *judge) checkLimits() {
+	stalls := j.stalls()
 	for account := range j.first.accounts {
 		accepted := filter(j.messages, func(m *message) bool { return m.account == account && m.accepted() && !j.mayBeFree(m) })
 		for _, m := range accepted {
-			j.checkRate(m, accepted)
+			j.checkRate(m, accepted, stalls)
 			if !m.kept {
 				j.checkWindow(m, accepted)
 				j.checkQuota(m)
@@ -48,7 +49,42 @@ func (a *accountKeys) tokens(period time.Duration) int {
 	return a.burst + int(period*time.Duration(a.rate)/sec)
 }
 
-func (j *judge) checkRate(last *message, accepted []*message) {
+// These times are those of bridge/accept/stall.go.
+const (
+	minStall   = 500 * ms
+	maxStall   = 8 * sec
+	stallGrace = sec
+)
+
+// stalls returns the waits of submits that can have been a stalled commit.
+func (j *judge) stalls() (list spans) {
+	for _, m := range j.messages {
+		for _, x := range m.submits {
+			wait := x.span()
+			wait.to = min(wait.to, wait.from+2*maxStall) // A submit can wait for its group, and then for the commit.
+			if wait.length() > minStall {
+				list = append(list, wait)
+			}
+		}
+	}
+	return list
+}
+
+// stallTokens returns what the second bucket of a rate allows in a period. Only a stall opens it.
+func (a *accountKeys) stallTokens(period span, stalls spans) int {
+	var longest time.Duration
+	for _, s := range stalls {
+		if period.overlaps(span{s.from + minStall, s.to + stallGrace}) {
+			longest = max(longest, min(s.length(), maxStall))
+		}
+	}
+	if longest == 0 {
+		return 0
+	}
+	return a.tokens(longest+period.length()) + 1 // The credit is rounded up.
+}
+
+func (j *judge) checkRate(last *message, accepted []*message, stalls spans) {
 	a := j.accountOf(last)
 	if a.rate == 0 {
 		return
@@ -56,7 +92,8 @@ func (j *judge) checkRate(last *message, accepted []*message) {
 	for _, first := range accepted {
 		period := span{first.submitted(), last.admission().to}
 		n := count(accepted, func(m *message) bool { return period.contains(m.admission()) })
-		if n > 0 && n > a.tokens(period.to-period.from+ms) {
+		excess := n - a.tokens(period.length()+ms)
+		if n > 0 && excess > 0 && excess > a.stallTokens(period, stalls) {
 			j.offence(last, "%d messages are accepted since %v, which exceeds the rate", n, period.from)
 			return
 		}
