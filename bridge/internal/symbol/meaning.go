@@ -16,6 +16,7 @@ const (
 	emptyBoxes    = "□▢▫▭▯▱◻◽☐⬜"
 	filledCircles = "●◉⚫"
 	emptyCircles  = "○◯◦⚪"
+	emptyShapes   = emptyBoxes + emptyCircles + "◇◊☆"
 	ticks         = "✓✔✅"
 )
 
@@ -40,10 +41,9 @@ var meanings = func() map[rune]meaning {
 		"⬆⏫➚➶➹🔺🔼📈":      {spelled: "(高)", terse: '高'}, // After a number, 升 would mean litres.
 		"⬇⏬➘➴➷🔻🔽📉":      {spelled: "(低)", terse: '低'},
 
-		filledBoxes:   {spelled: "(选)", terse: '选', counterparts: emptyBoxes + emptyCircles},
-		filledCircles: {spelled: "(*)", terse: '选', counterparts: emptyBoxes + emptyCircles},
-		"◆◈":          {spelled: "(*)", terse: '选', counterparts: "◇◊"},
-		"★⭐":          {spelled: "(*)", terse: '选', counterparts: "☆"},
+		filledBoxes:   {spelled: "(选)", terse: '选', counterparts: emptyShapes},
+		filledCircles: {spelled: "(*)", terse: '选', counterparts: emptyShapes},
+		"◆◈★⭐":        {spelled: "(*)", terse: '选', counterparts: emptyShapes},
 		emptyBoxes:    {spelled: "( )", terse: '非'},
 		emptyCircles:  {spelled: "( )", terse: '非', counterparts: filledBoxes + filledCircles + ticks + "☑√⊙"},
 		"◇◊":          {spelled: "( )", terse: '非', counterparts: "◆◈"},
