@@ -64,7 +64,8 @@
 //   - recover.go: recovery after the majority is lost
 //
 // retry_peer.go, pipeline.go, heartbeat.go and transfer_stuck.go work around bugs of raft 1.7.3.
-// timeouts.go gives slow disks the time to vote.
+// timeouts.go gives slow disks the time to vote. With a short lease, it also speeds up the election
+// after a leader has crashed.
 //
 // # Invariants
 //

@@ -42,7 +42,8 @@ type Node struct {
 	// Raft must use this copy. It is nil until Raft has started.
 	running atomic.Pointer[raft.Raft]
 
-	timeouts timeouts
+	lostLeader chan string // gives hurryElections the leader whose connection has ended (capacity 1)
+	timeouts   timeouts
 
 	known     *knownLeader
 	syncs     *syncRounds
@@ -78,7 +79,8 @@ func Start(cfg Config, st *store.Store) (*Node, error) {
 		known: newKnownLeader(),
 		syncs: newSyncRounds(),
 
-		stop: make(chan struct{}),
+		lostLeader: make(chan string, 1),
+		stop:       make(chan struct{}),
 	}
 	n.membership = newMembership(n)
 	cfg.Now = n.clock.now
@@ -140,7 +142,7 @@ func (n *Node) openPort(logger hclog.Logger) (err error) {
 		Node: n.cfg.NodeID, Self: n.identity, Admission: n.dataGuard,
 		Addr: n.cfg.Addr, Listen: n.cfg.Listen, Listener: n.cfg.Listener,
 		Dial: n.cfg.Dial, ServerTLS: n.cfg.ServerTLS, ClientTLS: n.cfg.ClientTLS,
-		Peers: peers, Servers: n.servers,
+		Peers: peers, Servers: n.servers, Lost: n.connectionLost,
 		HeartbeatTimeout: n.cfg.HeartbeatTimeout, Limits: map[string]int{subjectPropose: maxCommandBytes + maxReason},
 		Log: n.log,
 	})
@@ -217,6 +219,7 @@ func (n *Node) run(notices <-chan bool) {
 	n.dataGuard.start(ctx)
 	n.wg.Go(func() { n.mesh.Run(ctx) })
 	n.wg.Go(func() { n.watchLeaders(n.stop) })
+	n.wg.Go(n.hurryElections)
 	n.wg.Go(func() { n.syncLoop(ctx) })
 	n.wg.Go(func() { n.leaseLoop(ctx) })
 	n.wg.Go(func() { n.reach.run(ctx) })
