@@ -21,22 +21,36 @@ const trustFor = time.Second
 type caution struct {
 	answeredAt time.Time // when a call was last answered or confirmed
 	answers    uint64    // the number of such events
-	running    int       // risky calls in flight that began after the last one
-	failed     int       // failed calls that began after the last one
+	running    int       // risky calls in flight
+	oldRunning int       // those of them that began before the last answer
+	newFailed  int       // failed calls that began after the last answer
 
 	// Only the planner changes these fields, so that no message overtakes another within a round.
 	active  bool
 	allowed int // risky calls that this round may still plan
+	old     int // the calls that lower "allowed", but began before the last answer
 }
 
 // startRound allows as many risky calls as it takes to open the circuit.
 func (k *caution) startRound(breaker *circuit, now time.Time) {
 	k.active = now.Sub(k.answeredAt) > trustFor
-	k.allowed = circuitFailures - min(breaker.failures, k.failed) - k.running
+	k.allowed = circuitFailures - breaker.failures - k.running
+	k.old = max(0, breaker.failures-k.newFailed) + k.oldRunning
 }
 
-// full reports whether this round may plan no further risky call.
-func (k *caution) full() bool { return k.active && k.allowed <= 0 }
+// cautionIsFull reports whether this round may plan no further risky call of a group on route r. The
+// caller must hold s.mu.
+//
+// If only some calls hang, they hold back those that would succeed, so their timeouts come in a row
+// and open the circuit. That saves the messages that have another way, but only delays the others.
+// For these, the calls from before the last answer do not count.
+func (s *routeStates) cautionIsFull(w group, r *policy.Route) bool {
+	k := &s.get(r).caution
+	if !k.active || k.allowed > 0 {
+		return false
+	}
+	return k.allowed+k.old <= 0 || s.groupHasOtherWay(w, r, nil)
+}
 
 // begin counts a planned call.
 func (k *caution) begin(c *call) {
@@ -49,25 +63,28 @@ func (k *caution) begin(c *call) {
 
 // end counts a call as ended.
 func (k *caution) end(c *call) {
-	if c.risky && c.answersBefore == k.answers {
-		k.running--
+	if !c.risky {
+		return
+	}
+	k.running--
+	if c.answersBefore != k.answers {
+		k.oldRunning--
 	}
 }
 
-// noteAnswer records that the route works. Older calls no longer count, even if they fail: if only some calls
-// hang, they would hold back those that succeed, and their timeouts would then come in a row.
+// noteAnswer records that the route works.
 func (k *caution) noteAnswer(now time.Time) {
 	k.answeredAt = now
 	k.answers++
-	k.running = 0
-	k.failed = 0
+	k.oldRunning = k.running
+	k.newFailed = 0
 }
 
 // learn notes the answer to any call of the route.
 func (k *caution) learn(c *call, a *provider.Answer, now time.Time) {
 	k.end(c)
 	if c.failed(a) && c.answersBefore == k.answers {
-		k.failed++
+		k.newFailed++
 	}
 	// Our own client and a proxy refuse too, but without a RequestId or a code of the provider.
 	// An unknown code is uncertain like an internal error, but may concern only its message.
@@ -96,6 +113,6 @@ func (s *routeStates) risksAlone(p *plannedMessage, r *policy.Route, now time.Ti
 }
 
 // holdsBack reports whether p must wait for the caution of route r. The caller must hold s.mu.
-func (s *routeStates) holdsBack(p *plannedMessage, r *policy.Route, x *routeState, now time.Time) bool {
-	return x.caution.full() && s.risks(p, r, now)
+func (s *routeStates) holdsBack(p *plannedMessage, r *policy.Route, now time.Time) bool {
+	return s.cautionIsFull(p.group(), r) && s.risks(p, r, now)
 }

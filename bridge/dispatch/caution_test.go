@@ -8,6 +8,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/testutil"
 
 	"smppbridge/bridge/internal/liveness"
+	"smppbridge/bridge/policy"
 	"smppbridge/bridge/provider"
 	"smppbridge/configs"
 	"smppbridge/store"
@@ -237,6 +238,34 @@ func TestCautionIgnoresCallsFromBeforeTheLastAnswer(t *testing.T) {
 			pass(trustFor)
 			r.callsTake(time.Minute)
 			r.wantRisked(time.Second, r.accept("main", "码1234", waitingCodes), circuitFailures)
+		})
+	}
+}
+
+// Beside a spare, the circuit should open soon, because each further call can lose a code.
+func TestCautionCountsOlderCallsBesideASpare(t *testing.T) {
+	const hanging = circuitFailures - 2
+	for name, tt := range map[string]struct {
+		account      string
+		sparesPaused bool
+		risked       int
+	}{
+		"a usable spare":            {"any", false, circuitFailures - hanging},
+		"paused spares":             {"any", true, circuitFailures},
+		"an account with one route": {"main", false, circuitFailures},
+	} {
+		underNewLeader(t, name, cautionPolicy, func(t *testing.T, r *pingRig) {
+			if tt.sparesPaused {
+				r.pause(policy.PauseRoute, "a2")
+				r.pause(policy.PauseRoute, "b1")
+			}
+			r.callsTake(time.Minute)
+			r.wantRisked(atOnce, r.acceptWithPrefix("138", "码1234", hanging), hanging)
+			r.callsTake(0)
+			r.wantSent(atOnce, r.acceptTo("main", "知hello", 9))
+			pass(trustFor)
+			r.callsTake(time.Minute)
+			r.wantRisked(time.Second, r.accept(tt.account, "码1234", waitingCodes), tt.risked)
 		})
 	}
 }

@@ -103,7 +103,7 @@ func (s *routeStates) hasRoom(w group, now time.Time) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for r, x := range s.healthy(w, strings.Fields(w.avoids)) {
-		stillHeld := w.held && x.caution.full()
+		stillHeld := w.held && s.cautionIsFull(w, r)
 		if x.room(r, now) > 0 && !s.paced(x, w.refused) && !stillHeld {
 			return true
 		}
@@ -137,8 +137,8 @@ func (s *routeStates) choose(p *plannedMessage, now time.Time) *policy.Route {
 	if best := s.withMostCredit(p, failed, now); best != nil {
 		return best
 	}
-	for r, x := range s.healthy(p.group(), failed) {
-		if s.holdsBack(p, r, x, now) {
+	for r := range s.healthy(p.group(), failed) {
+		if s.holdsBack(p, r, now) {
 			p.held, p.avoids = true, strings.Join(failed, " ")
 			return nil
 		}
@@ -153,7 +153,7 @@ func (s *routeStates) choose(p *plannedMessage, now time.Time) *policy.Route {
 
 // takes reports whether the healthy route r can start a call with p now. The caller must hold s.mu.
 func (s *routeStates) takes(p *plannedMessage, r *policy.Route, x *routeState, now time.Time) bool {
-	return x.room(r, now) > 0 && !s.paced(x, p.refused) && !s.holdsBack(p, r, x, now)
+	return x.room(r, now) > 0 && !s.paced(x, p.refused) && !s.holdsBack(p, r, now)
 }
 
 // withMostCredit chooses a route by smooth weighted round-robin. Each route has a counter,

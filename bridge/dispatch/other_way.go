@@ -179,10 +179,14 @@ func (l *leadership) wasInPartlySentBatch(c *call, a *provider.Answer) bool {
 // hasOtherWay reports whether the call's route could give up its messages now, because another of
 // their routes is usable and has not rejected them. The caller must hold s.mu.
 func (s *routeStates) hasOtherWay(c *call, except []string) bool {
-	p := &c.members[0] // The members are of one group.
-	for r := range p.routes.All() {
-		isOther := r.Name != c.route.Name && !slices.Contains(except, r.Name)
-		if isOther && s.get(r).usable() && !listed(p.move.rejectedBy, r) {
+	return s.groupHasOtherWay(c.members[0].group(), c.route, except) // The members are of one group.
+}
+
+// groupHasOtherWay is hasOtherWay for messages that have no call on the route yet.
+func (s *routeStates) groupHasOtherWay(w group, route *policy.Route, except []string) bool {
+	for r := range w.All() {
+		isOther := r.Name != route.Name && !slices.Contains(except, r.Name)
+		if isOther && s.get(r).usable() && !listed(w.move.rejectedBy, r) {
 			return true
 		}
 	}
