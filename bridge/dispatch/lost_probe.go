@@ -44,18 +44,32 @@ func (s *routeStates) countForProbes(x *routeState, c *call, a *provider.Answer)
 // if r has lost a probe, and each spare has since taken few messages and failed none. The caller must
 // hold s.mu.
 func (s *routeStates) staysAway(p *plannedMessage, r *policy.Route) (stays bool) {
-	before := s.get(r).atLostProbe
-	if before == nil {
+	own := s.get(r)
+	if own.atLostProbe == nil {
 		return false
 	}
 	for other, x := range s.healthy(p.group(), nil) {
-		since := before[other.Name]
-		if !x.usable() || x.tally-since >= messagesPerProbe || s.lastReportFailed(x, since) {
+		tookEnough := x.tally-own.atLostProbe[other.Name] >= messagesPerProbe
+		if !x.usable() || tookEnough || slices.Contains(own.failingSpares, other.Name) {
 			return false
 		}
 		stays = true
 	}
 	return stays
+}
+
+// findFailingSpares returns the routes whose reports free a probe of route x. It reads the store, so it
+// runs once in a round, and not for each waiting message. The caller must hold s.mu.
+func (s *routeStates) findFailingSpares(x *routeState) (names []string) {
+	if x.atLostProbe == nil || !x.circuit.wantsProbe() {
+		return nil
+	}
+	for name, other := range s.states {
+		if other != x && s.lastReportFailed(other, x.atLostProbe[name]) {
+			names = append(names, name)
+		}
+	}
+	return names
 }
 
 // lastReportFailed reports whether the route's last message with a delivery report has failed. Newer

@@ -51,6 +51,8 @@ type routeState struct {
 	tally        int            // see countForProbes
 	atLostProbe  map[string]int // each route's tally when this route lost its last probe, or nil
 	lastAccepted []acceptedCall // oldest first, at most messagesPerProbe
+
+	failingSpares []string // see findFailingSpares
 }
 
 // routeStates holds the state of all routes. It is shared by the dispatcher's loop and the
@@ -135,6 +137,7 @@ func (s *routeStates) startRound(pol *policy.Policy, paused *policy.Pauses) (c c
 			s.logCircuit(r.Name, x)
 		}
 		x.caution.startRound(&x.circuit, steady)
+		x.failingSpares = s.findFailingSpares(x)
 		if (x.circuit.state != circuitOpen || x.circuit.exempt != exemptNone) && !x.paused {
 			c.room += x.room(r, now)
 		}
