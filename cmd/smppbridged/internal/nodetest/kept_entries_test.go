@@ -95,7 +95,7 @@ func TestNoLinkAroundKeptTextsIsForbidden(t *testing.T) {
 		for i := range 12 {
 			id = esme.MustSubmit(keptPhone(i), shippedText(i))
 		}
-		awaitProblem(s, "TextsKept", "otp")
+		awaitProblem(s, "TextsUnsent", "otp")
 		guest := userAt(t, s.HTTPAddr.String())
 		rootOf(s).expect(200, `POST /v1/accounts/otp/password {"step":"begin"}`) // The session now has an old password.
 		viewer, operator := s.addStaff()
