@@ -41,4 +41,17 @@ func TestTerminalPutsTheCauseFirstAndANoticeOnce(t *testing.T) {
 		t.Errorf("on a terminal: %s, want the text once, and each phone", out)
 	}
 	wantParts(t, n.run(list), `13900000002 "停课"`)
+
+	t.Run("a discard refuses an entry with other texts", func(t *testing.T) {
+		entry := func(numbers string) string {
+			return `{"waiting":3,"wordings":[{"state":"needs_template","mixed":true,"numbers":[` + numbers + `]}]}`
+		}
+		addr, _ := startFakeNode(t, "POST /v1/accounts/lab/kept/list", entry("1,2,4"), entry("1,2,4,5"), entry("2,3,4"))
+		id := regexp.MustCompile(`wording (\S+):`).FindStringSubmatch(n.onTerminal("kept list lab --http " + addr))[1]
+		discard := "kept discard lab " + id + " --dry-run --http " + addr
+		wantParts(t, n.run(discard), "wording 0000000004-3: 3")
+		if out, err := n.tryOnTerminal(discard); err == nil {
+			t.Errorf("the id %s takes the text 3, which its entry did not have: %s", id, out)
+		}
+	})
 }

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"hash/crc32"
 	"math"
 	"slices"
 	"strconv"
@@ -57,13 +58,17 @@ func say(cmd *cobra.Command, key string, args ...any) error {
 	return err
 }
 
-// printWordings names each wording by the number of its newest text, and its count. It quotes the clients' texts.
+// printWordings names each wording by the number of its newest text, and its count. On a terminal, it adds
+// a checksum, because a person may use the id much later. It quotes the clients' texts.
 func printWordings(cmd *cobra.Command, wordings ...adminapi.KeptWording) error {
 	out := cmd.OutOrStdout()
 	words := cli.TerminalLanguage(cmd)
 	table := cli.NewTable(out)
 	for _, w := range wordings {
 		id := fmt.Sprintf("%s-%d", slices.Max(w.Numbers), len(w.Numbers))
+		if cli.IsTerminal(out) {
+			id += "-" + checksum(w.Numbers)
+		}
 		table.Rowf("")
 		table.Rowf("%s", words.Text("kept.line", id, len(w.Numbers), cli.TimeCell(w.Oldest),
 			words.Text("kept.state."+w.State), words.KeptCause(w.KeptState)))
@@ -83,6 +88,11 @@ func printWordings(cmd *cobra.Command, wordings ...adminapi.KeptWording) error {
 		}
 	}
 	return table.Flush()
+}
+
+// checksum tells apart sets of texts that have the same size and the same newest text.
+func checksum(numbers []store.Number) string {
+	return fmt.Sprintf("%04x", uint16(crc32.ChecksumIEEE(fmt.Append(nil, numbers))))
 }
 
 func newKeptDiscard() *cobra.Command {
@@ -124,18 +134,26 @@ the wording, and asks for confirmation.`,
 }
 
 // findWording returns the wording that an earlier list has named, without its later texts. Those can
-// merge two wordings, so it refuses one that has gained older texts.
+// merge two wordings, so it refuses one that has gained older texts. An id without a checksum misses that
+// if as many of the listed texts are gone.
 func findWording(cmd *cobra.Command, node adminapi.Client, account, id string) (adminapi.KeptWording, error) {
 	list, err := adminapi.ListKept.Call(cmd.Context(), node, adminapi.KeptQuery{Unmasked: true}, nil, account)
 	if err != nil {
 		return adminapi.KeptWording{}, err
 	}
-	number, count, _ := strings.Cut(id, "-")
+	number, rest, _ := strings.Cut(id, "-")
+	count, listedSum, hasSum := strings.Cut(rest, "-")
 	newest, _ := store.ParseNumber(number) // No text has the number 0.
 	listed, _ := strconv.Atoi(count)
 	for _, w := range list.Wordings {
-		if at := slices.Index(w.Numbers, newest); at >= 0 && at < listed {
-			w.Numbers = w.Numbers[:at+1]
+		at := slices.Index(w.Numbers, newest)
+		if at < 0 {
+			continue
+		}
+		w.Numbers = w.Numbers[:at+1]
+		hasGrown := len(w.Numbers) > listed
+		hasChanged := hasSum && checksum(w.Numbers) != listedSum
+		if !hasGrown && !hasChanged {
 			return w, nil
 		}
 	}
