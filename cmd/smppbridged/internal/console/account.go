@@ -62,11 +62,15 @@ func accountPage(r *request) error {
 	} else if err != nil {
 		return err
 	}
-	a, problems := &v.Report.Accounts[0], r.problems()
-	v.Account, v.Limits, v.Moving = a, limitRows(r, a), slices.Contains(r.movingAccounts(), id)
+	a := &v.Report.Accounts[0]
+	problems := r.problems()
+	v.Account = a
+	v.Limits = limitRows(r, a)
+	v.Moving = slices.Contains(r.movingAccounts(), id)
 	v.Traffic = r.traffic(when, journal.Filter{Account: id})
 	v.Traffic.markFigures(problems.about(adminapi.KindAccount, id))
-	v.Client, v.CountedSince = newClientView(r, id), r.t("account.day")
+	v.Client = newClientView(r, id)
+	v.CountedSince = r.t("account.day")
 	if !report.RefusedSince.IsZero() {
 		v.CountedSince = r.t("account.since_start", wording.MinuteOnDay(report.RefusedSince, r.now))
 	}
@@ -77,7 +81,8 @@ func accountPage(r *request) error {
 			v.Faults = append(v.Faults, p)
 		}
 	}
-	v.Pause, v.Cancel = newPausePanel(r, policy.PauseAccount, id, a.Pause), cancelPanel(r, a)
+	v.Pause = newPausePanel(r, policy.PauseAccount, id, a.Pause)
+	v.Cancel = cancelPanel(r, a)
 	v.Prefixes, v.PauseError = pausedPrefixes(r, id)
 	if v.Cancel.Count > 0 {
 		v.Pause.Effect += " " + r.t("account.waiting", v.Cancel.Count)
@@ -88,16 +93,20 @@ func accountPage(r *request) error {
 		r.linkTo(accountURL(id)+"/password", "password.label"),
 		r.linkTo(textsURL(id), "texts.label"),
 	}
-	v.OldSessions, v.Unpriced = len(oldSessions(a)), r.words.ClassNames(a.Unpriced)
+	v.OldSessions = len(oldSessions(a))
+	v.Unpriced = r.words.ClassNames(a.Unpriced)
 	v.OldUse, _ = r.words.OldPasswordUse(a, r.now)
-	v.Record, v.Recording = recordPanel(r, id), latestRecording(r, id)
+	v.Record = recordPanel(r, id)
+	v.Recording = latestRecording(r, id)
 	v.MayChangePassword = r.mayOpen(accountURL(id) + "/password")
 	if n, err := strconv.Atoi(r.FormValue("cancelled")); err == nil {
 		v.Done = r.t("cancel.done", n)
 	}
 	v.judge(r, problems)
 	for _, reason := range a.Blocked {
-		if why := r.words.Word("refusal."+reason, reason); reason != refusal.AccountPaused.Name && why != v.Verdict.Sentence {
+		why := r.words.Word("refusal."+reason, reason)
+		isSaidElsewhere := reason == refusal.AccountPaused.Name || why == v.Verdict.Sentence
+		if !isSaidElsewhere {
 			v.Blocked = append(v.Blocked, why)
 		}
 	}

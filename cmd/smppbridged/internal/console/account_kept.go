@@ -68,7 +68,8 @@ type keptChoice struct {
 
 // offerKept counts the account's kept texts that would be sent now. It sorts the entries for the console.
 func offerKept(r *request, id string, q adminapi.KeptQuery) (o keptOffer, err error) {
-	if o.KeptList, err = adminapi.ListKept.Call(r.Context(), r, q, nil, id); err != nil {
+	o.KeptList, err = adminapi.ListKept.Call(r.Context(), r, q, nil, id)
+	if err != nil {
 		return o, keptError(r, id, err)
 	}
 	o.Account = id

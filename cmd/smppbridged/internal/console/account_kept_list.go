@@ -98,7 +98,8 @@ func showKept(r *request, v keptView, q adminapi.KeptQuery) (err error) {
 	id := r.PathValue("id")
 	v.IsAdmin = r.mayReadKept()
 	q.Unmasked = v.IsAdmin
-	if v.Offer, err = offerKept(r, id, q); err != nil {
+	v.Offer, err = offerKept(r, id, q)
+	if err != nil {
 		return err
 	}
 	v.Heading = cmp.Or(v.Heading, r.t("kept.title"))

@@ -41,7 +41,8 @@ func (v *accountView) judge(r *request, all problemList) {
 }
 
 func (v *accountView) withoutTrouble(r *request, own trouble, others problemList) (answer verdict) {
-	a, turnedAway := v.Account, v.lastTurnedAway()
+	a := v.Account
+	turnedAway := v.lastTurnedAway()
 	switch reason := usedUpLimit(a.Blocked); {
 	case reason != "":
 		answer = r.usedUpVerdict(a.SystemID, reason)

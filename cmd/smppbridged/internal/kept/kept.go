@@ -49,7 +49,8 @@ func List(texts []again.KeptText, q adminapi.KeptQuery, templates []configs.Temp
 	for i := range texts {
 		t := &texts[i]
 		waits := adminapi.KeptStateOf(t).Waits() && !t.Duplicate
-		if isReadable := t.Phone != ""; waits || isReadable && len(q.Numbers) > 0 {
+		isNamedAndReadable := len(q.Numbers) > 0 && t.Phone != ""
+		if waits || isNamedAndReadable {
 			shown = append(shown, t)
 		}
 	}

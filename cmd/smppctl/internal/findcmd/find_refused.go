@@ -34,10 +34,13 @@ func (f *findFlags) runRefused(cmd *cobra.Command, filter journal.Filter) error 
 		}
 	}
 	query := refusedQuery(filter)
-	query.Reason, query.Unmasked, query.Limit = f.reason, f.unmasked, findPage
+	query.Reason = f.reason
+	query.Unmasked = f.unmasked
+	query.Limit = findPage
 	query.Mistyped = f.format == cli.FormatTable
-	out, warnings := cli.NewExport(cmd.OutOrStdout(), f.format, f.refusedColumns()), refusedWarnings{}
+	out := cli.NewExport(cmd.OutOrStdout(), f.format, f.refusedColumns())
 	out.TranslateHeads(cmd).Dropping("node", "status", f.words.Text("smppctl.explanation"), "reason", "account")
+	warnings := refusedWarnings{}
 	defer warnings.print(cmd)
 	var found uint
 	for more := true; more; more = query.After != "" && (f.limit == 0 || found < f.limit) {
@@ -53,7 +56,8 @@ func (f *findFlags) runRefused(cmd *cobra.Command, filter journal.Filter) error 
 		}
 		warnings.add(&page)
 		found += uint(len(page.Refused))
-		query.After, query.Since = page.Next, page.Since
+		query.After = page.Next
+		query.Since = page.Since
 	}
 	err := out.Close()
 	if found == 0 {
