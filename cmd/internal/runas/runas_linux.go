@@ -46,6 +46,9 @@ func (u User) takeThread() error {
 // a chown at the end, that also holds after a crash. The process can still read all files, but writes
 // only where the user may write. So the user gains nothing by planting a link.
 //
+// In a container, root usually lacks CAP_DAC_READ_SEARCH. It then keeps its access to all files,
+// because it could otherwise not read its own secrets and backups.
+//
 // It fails without root's capabilities, and in a program that uses cgo.
 func (u User) OwnNewFiles() error {
 	header := unix.CapUserHeader{Version: unix.LINUX_CAPABILITY_VERSION_3}
@@ -53,12 +56,19 @@ func (u User) OwnNewFiles() error {
 	if err := unix.Capget(&header, &caps[0]); err != nil {
 		return os.NewSyscallError("capget", err)
 	}
+	const (
+		changeIDs = 1<<unix.CAP_SETUID | 1<<unix.CAP_SETGID
+		readAll   = 1 << unix.CAP_DAC_READ_SEARCH
+		accessAll = 1<<unix.CAP_DAC_OVERRIDE | 1<<unix.CAP_FOWNER
+	)
+	kept := uint32(readAll)
+	if caps[0].Effective&readAll == 0 {
+		kept = accessAll
+	}
 	// setfsuid(2) reports no error, so check beforehand.
-	const needed = 1<<unix.CAP_SETUID | 1<<unix.CAP_SETGID
-	if caps[0].Effective&needed != needed {
+	if needed := changeIDs | kept; caps[0].Effective&needed != needed {
 		return os.ErrPermission
 	}
-	readAll := caps[0].Effective & (1 << unix.CAP_DAC_READ_SEARCH)
 	if _, _, errno := syscall.AllThreadsSyscall(unix.SYS_SETFSGID, uintptr(u.Group), 0, 0); errno != 0 {
 		return os.NewSyscallError("setfsgid", errno)
 	}
@@ -71,7 +81,7 @@ func (u User) OwnNewFiles() error {
 	if err := unix.Capget(&header, &caps[0]); err != nil {
 		return os.NewSyscallError("capget", err)
 	}
-	caps[0].Effective |= readAll
+	caps[0].Effective |= kept
 	_, _, errno := syscall.AllThreadsSyscall(unix.SYS_CAPSET, uintptr(unsafe.Pointer(&header)), uintptr(unsafe.Pointer(&caps[0])), 0)
 	if errno != 0 {
 		return os.NewSyscallError("capset", errno)

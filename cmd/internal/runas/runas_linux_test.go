@@ -5,6 +5,7 @@ import (
 	"errors"
 	"os"
 	"os/exec"
+	"runtime"
 	"slices"
 	"syscall"
 	"testing"
@@ -48,8 +49,10 @@ func TestOrdinaryUserCannotOwnFilesAsAnother(t *testing.T) {
 	}
 }
 
-// OwnNewFiles cannot be undone, so the test repeats itself in a child process.
-func TestRootWritesOnlyWhereTheOwnerMay(t *testing.T) {
+// inChild repeats the test in a child process, because OwnNewFiles cannot be undone. It returns a
+// directory in the child, and "" in the parent.
+func inChild(t *testing.T) string {
+	t.Helper()
 	const dirEnv = "RUNAS_TEST_DIR"
 	if os.Geteuid() != 0 {
 		t.Skip("needs root")
@@ -61,6 +64,13 @@ func TestRootWritesOnlyWhereTheOwnerMay(t *testing.T) {
 		if out, err := child.CombinedOutput(); err != nil {
 			t.Errorf("%v\n%s", err, out)
 		}
+	}
+	return dir
+}
+
+func TestRootWritesOnlyWhereTheOwnerMay(t *testing.T) {
+	dir := inChild(t)
+	if dir == "" {
 		return
 	}
 	secret, data := dir+"/secret", dir+"/data"
@@ -86,6 +96,36 @@ func TestRootWritesOnlyWhereTheOwnerMay(t *testing.T) {
 		if !errors.Is(err, os.ErrPermission) {
 			t.Errorf("%s through the link: error = %v, want a refusal", name, err)
 		}
+	}
+}
+
+// Docker and podman give root CAP_DAC_OVERRIDE, but not CAP_DAC_READ_SEARCH.
+func TestRootInAContainerStillReadsItsFiles(t *testing.T) {
+	dir := inChild(t)
+	if dir == "" {
+		return
+	}
+	runtime.LockOSThread() // Only this thread loses the capability.
+	header := unix.CapUserHeader{Version: unix.LINUX_CAPABILITY_VERSION_3}
+	var caps [2]unix.CapUserData
+	if err := unix.Capget(&header, &caps[0]); err != nil {
+		t.Fatal(err)
+	}
+	caps[0].Effective &^= 1 << unix.CAP_DAC_READ_SEARCH
+	caps[0].Permitted &^= 1 << unix.CAP_DAC_READ_SEARCH
+	if err := errors.Join(unix.Capset(&header, &caps[0]), os.WriteFile(dir+"/key", nil, 0o600)); err != nil {
+		t.Fatal(err)
+	}
+	if err := (User{ID: nobody, Group: nobody}).OwnNewFiles(); err != nil {
+		t.Skip("this root or this build cannot own files as another user:", err)
+	}
+	if _, err := os.ReadFile(dir + "/key"); err != nil {
+		t.Errorf("root cannot read its own file: %v", err)
+	}
+	if err := os.WriteFile(dir+"/new", nil, 0o600); err != nil {
+		t.Error(err)
+	} else if owner, err := Owner(dir + "/new"); err != nil || owner.ID != nobody {
+		t.Errorf("owner of a new file = %+v, %v", owner, err)
 	}
 }
 
