@@ -175,7 +175,7 @@ func TestKeptTextsThatExpireBeforeTheFirstPost(t *testing.T) {
 	onKeepingSite(t, 72*time.Hour, func(s *keepingSite) {
 		const lost = "at least 12 kept texts expired unsent"
 		s.keep(12, emergency, validFor(1))
-		s.expect(seriousPost+lost+".*Next step: The expired texts", isSerious+lost)
+		s.expect(seriousPost+lost+".*Next step: The expired texts.*only the lost", isSerious+lost)
 		s.keep(10, emergency)
 		s.expect(seriousPost+"10 kept texts wait", isSerious+"10 kept texts wait", isSerious+lost)
 		s.discardAll()
