@@ -165,11 +165,15 @@ func TestAnInterruptedAddIsRepeated(t *testing.T) {
 	s := newSite(t)
 	n1, n2, n3 := s.machine(1), s.machine(2), s.machine(3)
 	n1.startAlone()
+	following := strings.Replace(string(must(os.ReadFile(n1.config()))), "\npolicy:\n", "\npolicy:\n  follow: true\n", 1)
+	if err := os.WriteFile(n1.config(), []byte(following), 0o600); err != nil {
+		t.Fatal(err)
+	}
 	both := []string{"n2=" + n2.host, "n3=" + n3.host}
 	add := n1.add(both...)
 	join := n2.join(n2.token(add))
 	n3.join(n3.token(add)).exits(0)
-	join.exits(0)
+	join.exits(0).says("this node follows no policy file.* in " + n2.config())
 	add.says("Restart this node")
 	add.kill()
 
@@ -185,7 +189,7 @@ func TestAnInterruptedAddIsRepeated(t *testing.T) {
 	n3.join(n3.token(add)).exits(0)
 	n1.restartFor(add)
 	n3.startNode()
-	add.exits(0)
+	add.exits(0).says(`This node follows \S*policy.yaml, but a new node does not`)
 	n1.ctl("", "cluster", "status", "--check").exits(0)
 
 	// n2 gets a new disk. The cluster keeps dialling its address meanwhile.
