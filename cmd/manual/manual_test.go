@@ -262,6 +262,38 @@ func TestSearch(t *testing.T) {
 	}
 }
 
+func TestMatchAtTheStartOfAWordRanksHigher(t *testing.T) {
+	t.Parallel()
+	section := func(title, text string) entry {
+		return entry{text: text, foldedTitle: fold(title), foldedText: fold(text)}
+	}
+	inside, found := section("HTTPS", strings.Repeat("https ", 9)).match([]string{"tps"})
+	if !found {
+		t.Error("a match inside a word is no hit")
+	}
+	for _, text := range []string{"TPS", "https (TPS)", "https TPS2", "https MAX_TPS", "https 每秒TPS"} {
+		h, _ := section("Limits", text).match([]string{"tps"})
+		if h.score <= inside.score || h.Match != "TPS" {
+			t.Errorf("%q: score %d for %q, want over %d for TPS", text, h.score, h.Match, inside.score)
+		}
+	}
+}
+
+// Engineers search for the usual terms of the field.
+func TestUsualTermsFindTheirPages(t *testing.T) {
+	t.Parallel()
+	for query, page := range map[string]string{
+		"TPS": "measurements", "throughput": "measurements", "high availability": "cluster", "quorum": "cluster",
+		"concatenated": "smpp", "delivery receipt": "smpp", "DLR": "smpp", "MO": "replies", "failover": "routes", "RTHROTTLED": "support",
+	} {
+		hits := search(query, "en")
+		isWanted := func(h hit) bool { return h.Page == "en/"+page+".md" }
+		if !slices.ContainsFunc(hits[:min(len(hits), 5)], isWanted) {
+			t.Errorf("search for %q: %s is not among the first five hits", query, page)
+		}
+	}
+}
+
 // A reader who knows a page's title must find that page. A reader of Chinese may know only the English title.
 func TestTitlesFindTheirPages(t *testing.T) {
 	if testing.Short() {

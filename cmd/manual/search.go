@@ -15,6 +15,8 @@ const (
 	maxHits       = 30
 	excerptBefore = 60 // bytes before the match
 	excerptAfter  = 180
+	titleScore    = 10
+	maxTextScore  = 5 // one for each match
 )
 
 // An entry is a section, prepared for the search.
@@ -117,17 +119,16 @@ func (e entry) match(words []string) (hit, bool) {
 			return h, false
 		}
 		for _, part := range found {
-			score := min(strings.Count(e.foldedText, part), 5)
-			if score > 0 && len(part) > len(shown) {
+			if len(part) > len(shown) && strings.Contains(e.foldedText, part) {
 				shown = part
 			}
-			if strings.Contains(e.foldedTitle, part) {
-				score += 10
-			}
-			h.score += score * len(part) / len(word)
+			h.score += e.score(part) * len(part) / len(word)
 		}
 	}
-	start := strings.Index(e.foldedText, shown)
+	var start int
+	if _, offsets := bestMatches(e.foldedText, shown); len(offsets) > 0 {
+		start = offsets[0]
+	}
 	end := start + len(shown)
 	h.Before, h.Match, h.After = e.text[:start], e.text[start:end], e.text[end:]
 	if len(h.Before) > excerptBefore {
@@ -137,6 +138,69 @@ func (e entry) match(words []string) (hit, bool) {
 		h.After = strings.ToValidUTF8(h.After[:excerptAfter], "") + "…"
 	}
 	return h, true
+}
+
+// A fit says how much of a word a match covers. Any better fit ranks above all worse ones, so "TPS"
+// comes before "https", and "MO" before "move".
+type fit int
+
+const (
+	insideWord fit = iota
+	startOfWord
+	wholeWord
+)
+
+// score rates the matches of a part of the query.
+func (e entry) score(part string) int {
+	titleFit, inTitle := bestMatches(e.foldedTitle, part)
+	textFit, inText := bestMatches(e.foldedText, part)
+	best := max(titleFit, textFit)
+	score := int(best) * (titleScore + maxTextScore)
+	if titleFit == best && len(inTitle) > 0 {
+		score += titleScore
+	}
+	if textFit == best {
+		score += min(len(inText), maxTextScore)
+	}
+	return score
+}
+
+// bestMatches returns the best fit of part in a folded text, and the offsets of the matches with that fit.
+func bestMatches(text, part string) (best fit, offsets []int) {
+	for from := 0; part != ""; from += len(part) {
+		i := strings.Index(text[from:], part)
+		if i < 0 {
+			break
+		}
+		from += i
+		f := fitOf(text, from, from+len(part))
+		if f > best {
+			best = f
+			offsets = nil
+		}
+		if f == best {
+			offsets = append(offsets, from)
+		}
+	}
+	return best, offsets
+}
+
+// fitOf counts a plural as the whole word.
+func fitOf(text string, start, end int) fit {
+	isPlural := strings.HasPrefix(text[end:], "s") && !splitsWord(text, end+1)
+	switch {
+	case splitsWord(text, start):
+		return insideWord
+	case splitsWord(text, end) && !isPlural:
+		return startOfWord
+	}
+	return wholeWord
+}
+
+// splitsWord reports whether an offset lies between two ASCII letters or digits of a folded text.
+func splitsWord(text string, at int) bool {
+	isAlphanumeric := func(b byte) bool { return 'a' <= b && b <= 'z' || '0' <= b && b <= '9' }
+	return at > 0 && at < len(text) && isAlphanumeric(text[at-1]) && isAlphanumeric(text[at])
 }
 
 // find returns the word if the entry has it. Chinese has no spaces between words, so a Chinese
