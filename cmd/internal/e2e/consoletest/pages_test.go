@@ -46,6 +46,8 @@ func TestScreenshots(t *testing.T) {
 	save := func(name string) {
 		must(t, os.WriteFile("../../../manual/"+name, run(b, chromedp.CaptureScreenshot()), 0o644))
 	}
+	b.open(startNodeWithHistory(t, 0).console())
+	save("healthy.png")
 	b.open(startNodeWithPast(t).console())
 	b.see("#verdict", failingTemplate)
 	save("overview.png")

@@ -33,7 +33,10 @@ const (
 //
 // Do not submit to this node, because it would reuse the message numbers of the simulated
 // messages.
-func startNodeWithPast(t *testing.T) *node {
+func startNodeWithPast(t *testing.T) *node { return startNodeWithHistory(t, signatureErrors) }
+
+// startNodeWithHistory is like startNodeWithPast, with the given number of rejected signatures.
+func startNodeWithHistory(t *testing.T, rejected int) *node {
 	daemontest.AvoidMidnight(t)
 	p := past{random: rand.New(rand.NewPCG(1, 2)), batch: store.StepBatch{Lineage: store.Lineage{1}, First: 1}}
 	now := time.Now()
@@ -42,7 +45,7 @@ func startNodeWithPast(t *testing.T) *node {
 	for daysAgo := 7; daysAgo >= 0; daysAgo-- {
 		for minutesAgo := 70; minutesAgo > 0; minutesAgo-- {
 			at := now.Add(-time.Duration(daysAgo*24*60+minutesAgo) * time.Minute).UnixMilli()
-			p.addMinute(at, daysAgo == 0 && minutesAgo <= signatureErrors/3)
+			p.addMinute(at, daysAgo == 0 && minutesAgo <= rejected/3)
 			if daysAgo == 0 && minutesAgo == 10 {
 				p.add(store.Step{AcceptedAt: at + 100, Account: "otp", TemplateCode: codeTemplate, Phone: customerPhone, Err: "000"}, 0)
 				p.add(store.Step{AcceptedAt: at + 8000, Account: "otp", TemplateCode: codeTemplate, Phone: customerPhone, Err: "000"}, 49_000)

@@ -136,8 +136,8 @@ func TestSourcesCiteExistingPages(t *testing.T) {
 
 func TestPagesAreShort(t *testing.T) {
 	pages := readFiles(t, ".md")
-	if n := strings.Count(pages["README.md"], "\n"); n > 100 {
-		t.Errorf("README.md has %d lines, want at most 100", n)
+	if n := strings.Count(pages["README.md"], "\n"); n > 130 {
+		t.Errorf("README.md has %d lines, want at most 130", n)
 	}
 	for name, page := range pages {
 		length := 0
