@@ -197,7 +197,7 @@ func TestAddresses(t *testing.T) {
 		{alertsRunbook, []string{"Accept-Language", "zh"}, 200, `id="disk-full"`},
 		{"en/words.md", []string{"Accept-Language", "zh"}, 200, `href="/manual/zh/words.md" lang="zh">中文`},
 		{"zh/words.md", nil, 200, "<h1>术语</h1>"},
-		{"zh/measurements.md", nil, 200, `<section lang="en"><h1>Measurements</h1>`},
+		{"zh/measurements.md", nil, 200, `<section lang="en"><h1>Performance</h1>`},
 		{"zh/support.md", nil, 200, "<b>038</b> 该手机已达每分钟上限</td>"},
 		{"en/support.md", nil, 200, "ESME_RTHROTTLED (88)"},
 		{"en/keys.md", nil, 200, `"#policy.accounts.rate">accounts.rate</a></h4>` + "\n<p>rate limit in messages per second"},
