@@ -16,7 +16,7 @@ const LoginRequired = "required"
 // OIDC configures logins to the admin listener through an OpenID Connect provider.
 type OIDC struct {
 	Issuer           string             `yaml:"issuer"`             // URL of the provider; empty = no OpenID Connect
-	ClientID         string             `yaml:"client_id"`          // the bridge's id at the provider
+	ClientID         string             `yaml:"client_id"`          // the bridge's client ID at the provider
 	ClientSecretFile string             `yaml:"client_secret_file"` // file of mode 0600 that holds the client secret
 	Claim            string             `yaml:"claim"`              // claim of the ID token that lists the groups; default groups
 	Roles            *map[string]string `yaml:"roles"`              // role of each group: view, operate or admin

@@ -13,7 +13,7 @@ type Budget struct {
 	Day         float64 `yaml:"day"`          // budget per day (UTC+8); 0 = unlimited
 	Month       float64 `yaml:"month"`        // budget per calendar month (UTC+8); 0 = unlimited
 	WarnPercent int     `yaml:"warn_percent"` // warn when this percentage of a budget is spent; 0 = 80
-	Stop        string  `yaml:"stop"`         // which messages are stopped when a budget is used up: non_urgent (one-time codes are still sent), all or none; empty = non_urgent
+	Stop        string  `yaml:"stop"`         // which messages are stopped when a budget is exhausted: non_urgent (one-time codes are still sent), all or none; empty = non_urgent
 }
 
 // Values of the key "budget.stop".

@@ -14,14 +14,14 @@ import (
 // A Dialect lets HTTP callers of another gateway send without a change. It renames the fields of
 // their request, and words the answer.
 type Dialect struct {
-	Name    string        `yaml:"name"`    // unique name, which accounts list in their key "dialects"
-	Like    string        `yaml:"like"`    // built-in dialect that supplies all other keys: kannel, jasmin or alertmanager; empty = none
+	Name    string        `yaml:"name"`    // unique name, which accounts list in "dialects"
+	Like    string        `yaml:"like"`    // built-in dialect that supplies all other settings: kannel, jasmin or alertmanager; empty = none
 	Path    string        `yaml:"path"`    // path of the URL, outside /api/ and /readyz; required unless "like" supplies it
-	Account string        `yaml:"account"` // system_id for callers that send only a key; empty = the request names the account
-	Fields  DialectFields `yaml:"fields"`  // the caller's names of the fields
+	Account string        `yaml:"account"` // system_id for callers that send only an API key; empty = the request specifies the account
+	Fields  DialectFields `yaml:"fields"`  // the caller's field names
 	Empty   []string      `yaml:"empty"`   // a request that sets one of these fields is refused; other unknown fields are ignored
-	Charset string        `yaml:"charset"` // charset of requests and answers: utf8 or gbk; empty = utf8
-	Answer  DialectAnswer `yaml:"answer"`  // the answer, with the variables ${id}, ${code}, ${message} and ${count}
+	Charset string        `yaml:"charset"` // charset of requests and responses: utf8 or gbk; empty = utf8
+	Answer  DialectAnswer `yaml:"answer"`  // the response, with the variables ${id}, ${code}, ${message} and ${count}
 }
 
 // DialectFields holds a caller's names for the fields of a request.
@@ -29,8 +29,8 @@ type DialectFields struct {
 	Account  string `yaml:"account"`  // field with the account's system_id; empty = account
 	Password string `yaml:"password"` // field with the account's password; empty = password
 	Phone    string `yaml:"phone"`    // field with the phone numbers, separated by commas or semicolons; empty = phone
-	Content  string `yaml:"content"`  // field with the text of the message; empty = content
-	Ref      string `yaml:"ref"`      // field with the caller's unique name for a message; empty = none
+	Content  string `yaml:"content"`  // field with the message text; empty = content
+	Ref      string `yaml:"ref"`      // field with the caller's unique message reference; empty = none
 }
 
 // A DialectAnswer holds the answers that a caller expects.

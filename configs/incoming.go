@@ -15,12 +15,11 @@ type Incoming struct {
 	// the account receives incoming messages to these numbers; a trailing * matches a prefix;
 	// empty = only replies to its own messages
 	DestCodes []string `yaml:"dest_codes"`
-	Long      string   `yaml:"long"` // how to deliver a text that is too long for one deliver_sm: parts (default), or payload (in message_payload)
+	Long      string   `yaml:"long"` // how to deliver a message that is too long for one deliver_sm: parts (default), or payload (in message_payload)
 	Keep      Duration `yaml:"keep"` // how long an incoming message waits for a receiver bind; default 72h
 	// deliver only incoming messages to dest_codes, and no other replies to the account's messages; opt-outs still apply
 	IgnoreReplies bool `yaml:"ignore_replies"`
-	// deliver a text that contains one of €[]{}\^|~ as data_coding 0 with GSM escapes,
-	// instead of UCS-2
+	// deliver a message that contains one of €[]{}\^|~ as data_coding 0 with GSM escapes, instead of UCS-2
 	GSMEscape bool `yaml:"gsm_escape"`
 }
 

@@ -4,9 +4,9 @@ import "path/filepath"
 
 // MessageLog configures the file with one JSON line for each message that reaches a final state.
 type MessageLog struct {
-	Enabled  bool    `yaml:"enabled"`   // write one JSON line for each message that ends while this node is the leader; default true
+	Enabled  bool    `yaml:"enabled"`   // write one JSON line for each message that completes while this node is the leader; default true
 	File     string  `yaml:"file"`      // absolute path; empty = messages.log in $LOGS_DIRECTORY (set by systemd), or else in data_dir/log
-	Sample   float64 `yaml:"sample"`    // share of the delivered messages that get a line, 0 to 1; all other messages always get a line; default 1
+	Sample   float64 `yaml:"sample"`    // fraction of delivered messages that are logged, 0 to 1; all other messages are always logged; default 1
 	MaxRate  int     `yaml:"max_rate"`  // maximum number of lines per second for delivered messages; 0 = unlimited; default 3000
 	MaxSize  int     `yaml:"max_size"`  // size in MiB at which the file is rotated; default 100
 	MaxFiles int     `yaml:"max_files"` // maximum number of files, including the current file; default 5

@@ -28,7 +28,7 @@ type Node struct {
 
 	Credentials map[string]Credential `yaml:"credentials"` // sources of AccessKeys and passwords; routes and queues refer to them by name
 	Retention   Duration              `yaml:"retention"`   // how long a finished message stays in the state file, where clients can query it; the journal has its own retention; default 72h
-	DrainTime   Duration              `yaml:"drain_time"`  // time that clients get to finish their requests when the node stops; make it longer than each account's ack_within; default 20s
+	DrainTime   Duration              `yaml:"drain_time"`  // grace period for in-flight client requests at shutdown; make it longer than each account's ack_within; default 20s
 }
 
 // SMPP configures the listeners that ESMEs bind to.
@@ -85,7 +85,7 @@ type HTTP struct {
 	TLS      HTTPTLS    `yaml:"tls"`      // if these files are set, the listener accepts only HTTPS
 	Proxy    *HTTPProxy `yaml:"proxy"`    // HTTP proxies in front of the listener
 	Insecure bool       `yaml:"insecure"` // accept passwords and tokens over plain HTTP from other hosts; default false
-	Login    string     `yaml:"login"`    // who may use the listener until the first user exists: empty = everybody, without a login; "required" = only admin.sock and the paths that never need a login
+	Login    string     `yaml:"login"`    // who may use the listener until the first user exists: empty = anyone, without a login; "required" = only admin.sock and the paths that never need a login
 	OIDC     OIDC       `yaml:"oidc"`     // logins through an OpenID Connect provider
 }
 
@@ -99,23 +99,23 @@ type Callback struct {
 	// addresses and networks (CIDR) that are allowed to push reports; behind a proxy, list the
 	// proxy's address; empty = any
 	From []string `yaml:"from"`
-	// if the cluster is slow to record pushed reports, answer the provider as soon as a majority of the nodes has saved
-	// them to disk; false = always wait until they are recorded; default true
+	// if the cluster is slow to record pushed reports, respond to the provider once a quorum of nodes has saved them
+	// to disk; false = always wait until they are recorded; default true
 	Spool bool `yaml:"spool"`
 }
 
 // Cluster configures Raft and the connections between nodes.
 type Cluster struct {
-	Listen    string     `yaml:"listen"`     // address for traffic between nodes, which includes texts and phone numbers; a non-loopback address needs cluster.tls or cluster.insecure; default 127.0.0.1:7775
+	Listen    string     `yaml:"listen"`     // address for traffic between nodes, which includes message text and phone numbers; a non-loopback address needs cluster.tls or cluster.insecure; default 127.0.0.1:7775
 	Advertise string     `yaml:"advertise"`  // host:port that the other nodes dial; empty = the listen address
-	ClusterID string     `yaml:"cluster_id"` // identifies this cluster in the message ids sent to Alibaba Cloud (OutId); 1 to 8 characters of a-z and 0-9; read only when a cluster is created; empty = random
+	ClusterID string     `yaml:"cluster_id"` // identifies this cluster in the message IDs sent to Alibaba Cloud (OutId); 1 to 8 characters of a-z and 0-9; read only when a cluster is created; empty = random
 	Bootstrap bool       `yaml:"bootstrap"`  // create a new cluster if the node has no data; false = wait until the node is added to a cluster; default true
 	TLS       ClusterTLS `yaml:"tls"`        // mutual TLS between nodes; empty = no encryption
 	Insecure  bool       `yaml:"insecure"`   // allow unencrypted traffic outside loopback; anyone who can connect can then read and write the state; default false
 
-	LogAge Duration `yaml:"log_age"` // how long the Raft log keeps applied entries, which include texts and phone numbers; 10s to 2160h; use the same value on all nodes; default 24h
+	LogAge Duration `yaml:"log_age"` // how long the Raft log keeps applied entries, which include message text and phone numbers; 10s to 2160h; use the same value on all nodes; default 24h
 
-	HoldVersion bool `yaml:"hold_version"` // keep a way back to the old release: the cluster version does not rise after an upgrade, and policy keys that it does not know are refused; default false
+	HoldVersion bool `yaml:"hold_version"` // allow rollback to the previous release: the cluster version is not raised after an upgrade, and policy settings that it does not support are refused; default false
 }
 
 // ClusterTLS names the PEM files for TLS between nodes. `smppctl cluster certs` creates these
@@ -131,7 +131,7 @@ type ClusterTLS struct {
 // NodePolicy names the policy file.
 type NodePolicy struct {
 	File   string   `yaml:"file"`   // initial policy of a new cluster: a file, or a directory of *.yaml files; relative to this file; empty = none; default policy.yaml
-	Follow bool     `yaml:"follow"` // apply changes of the file at start and on SIGHUP; default false
+	Follow bool     `yaml:"follow"` // apply changes to the file at startup and on SIGHUP; default false
 	Watch  Duration `yaml:"watch"`  // read the file at this interval and apply its changes; needs follow: true; 0s = never
 }
 
@@ -139,20 +139,20 @@ type NodePolicy struct {
 type Journal struct {
 	Enabled   bool     `yaml:"enabled"`   // record every message and its processing steps in data_dir/journal (about 350 bytes per message); false = record nothing, but keep existing files; default true
 	Retention Duration `yaml:"retention"` // how long messages stay in the journal, counted from the end of their day; default 3720h (155 days)
-	Texts     bool     `yaml:"texts"`     // also store the message texts, including one-time codes; use the same value on all nodes; default false
+	Texts     bool     `yaml:"texts"`     // also store message text, including one-time codes (OTPs); use the same value on all nodes; default false
 }
 
 // Log configures logging.
 type Log struct {
 	Level  string `yaml:"level"`  // lowest level that is logged: debug, info (default), warn, error
-	Format string `yaml:"format"` // format of the lines: json (default), text
+	Format string `yaml:"format"` // log format: json (default), text
 }
 
 // A Credential names the source of an AccessKey. The configuration never contains the key
 // itself. Temporary keys are renewed before they expire, and files are reloaded when they
 // change.
 type Credential struct {
-	// where the key or the password comes from
+	// source of the AccessKey or password
 	Source string `yaml:"source"`
 	// The path may be relative to this file, or $CREDENTIALS_DIRECTORY/name under systemd. The
 	// source "file" needs a private file: AccessKey.csv, or two lines with access_key_id and
@@ -171,7 +171,7 @@ type Credential struct {
 	RoleDuration Duration `yaml:"role_duration"`     // for assume_role and oidc: lifetime of the temporary AccessKey, 15m to 12h; must not exceed the role's maximum; 0s = 1h
 	// for assume_role and oidc: host[:port], such as sts-vpc.cn-hangzhou.aliyuncs.com within a VPC; empty = sts.aliyuncs.com
 	STSEndpoint string `yaml:"sts_endpoint"`
-	CAFile      string `yaml:"ca_file"` // for smpp: PEM file with the CAs of the upstream message centres; empty = the system's CAs
+	CAFile      string `yaml:"ca_file"` // for smpp: PEM file with the CAs of the upstream SMSCs; empty = the system's CAs
 }
 
 // DefaultCallbackSecretFile is the default file for the callback secret. It is used if the

@@ -2,11 +2,12 @@ package configs
 
 // Notify names the chat group that hears of serious problems.
 type Notify struct {
-	// file of mode 0600 with the URL of a group robot of DingTalk, WeCom or Feishu; a second line may hold the robot's
-	// secret; relative to this file, or $CREDENTIALS_DIRECTORY/name under systemd; set it on all nodes; empty = no posts
+	// file of mode 0600 with the URL of a DingTalk, WeCom or Feishu group bot; a second line may hold the bot's
+	// secret; relative to this file, or $CREDENTIALS_DIRECTORY/name under systemd; set it on all nodes; empty = no
+	// notifications
 	URLFile  string `yaml:"url_file"`
-	Language string `yaml:"language"` // language of the posts: zh (default), en
-	// time in UTC+8, such as "09:00", of a daily post with yesterday's figures and the open problems; empty = none
+	Language string `yaml:"language"` // notification language: zh (default), en
+	// time in UTC+8, such as "09:00", of a daily summary of yesterday's statistics and open problems; empty = none
 	DailyAt string `yaml:"daily_at"`
 }
 

@@ -11,11 +11,11 @@ type Policy struct {
 	Routes     []Route          `yaml:"routes"`     // connections to the providers that send the messages
 	Queues     []Queue          `yaml:"queues"`     // message queues to read delivery reports and incoming messages from; empty = Alibaba Cloud pushes them
 
-	Caps []Cap `yaml:"caps"` // limits on accepted messages by phone number prefix, template or account; empty = none
+	Caps []Cap `yaml:"caps"` // volume limits on accepted messages by phone number prefix, template or account; empty = none
 
-	Dialects []Dialect `yaml:"dialects" since:"5"` // send URLs of other gateways that the HTTP API also serves; empty = none
+	Dialects []Dialect `yaml:"dialects" since:"5"` // emulations of other gateways' send URLs, served by the HTTP API; empty = none
 
-	Sync              Sync `yaml:"sync"`               // regular check that Alibaba Cloud still approves the templates and signatures of the policy
+	Sync              Sync `yaml:"sync"`               // periodic check that Alibaba Cloud still approves the templates and signatures of the policy
 	RefuseTraditional bool `yaml:"refuse_traditional"` // refuse all traditional Chinese characters in variables, because the API does not document which ones it rejects
 
 	// during a lockout after too many wrong passwords, refuse binds immediately; the
@@ -39,44 +39,44 @@ type Account struct {
 	SystemID     string `yaml:"system_id"`     // unique name that the ESME binds with, 1 to 15 octets
 	PasswordHash string `yaml:"password_hash"` // argon2id hash from `smppctl hash-password`
 
-	OldPasswordHash string `yaml:"old_password_hash"` // hash of a second password that is accepted while the clients change to the new one; empty = none
+	OldPasswordHash string `yaml:"old_password_hash"` // hash of a second password that is accepted during password rotation; empty = none
 
 	// protocol of the account's binds: smpp or cmpp; a CMPP account needs a secret from `smppctl key cmpp`, and a
 	// password_hash only for HTTP; empty = smpp
 	Protocol string `yaml:"protocol" since:"5"`
-	// CMPP version, 2 or 3; set it only if the clients name a wrong one at the login; 0 = the version that the client
-	// names
+	// CMPP version, 2 or 3; set it only if clients declare the wrong version at login; 0 = the client's declared
+	// version
 	CMPPVersion int `yaml:"cmpp_version" since:"6"`
 
 	Binds      int     `yaml:"binds"`       // maximum number of bound sessions in the whole cluster; default 10
-	Rate       float64 `yaml:"rate"`        // rate limit in messages per second; 0 = unlimited
+	Rate       float64 `yaml:"rate"`        // rate limit in messages per second (TPS); 0 = unlimited
 	Burst      int     `yaml:"burst"`       // maximum number of messages that the rate limit accepts in a burst; 0 = the value of "rate"
 	Window     int     `yaml:"window"`      // maximum number of accepted messages without a final state; 0 = unlimited
 	DailyQuota int     `yaml:"daily_quota"` // maximum number of messages per day (UTC+8); 0 = unlimited
 
-	Budget Budget `yaml:"budget"` // limits on the money that the account spends; they need prices, in the key "cost" of the classes or routes
+	Budget Budget `yaml:"budget"` // the account's spending limits; they require the "cost" setting on classes or routes
 
 	Bind    AccountBind `yaml:"bind"`    // restrictions on the account's binds
 	Session Session     `yaml:"session"` // windows and timers of the account's sessions
 
 	Webhook string `yaml:"webhook"` // URL that receives the final states of the account's messages, and its incoming messages; bind.types must then exclude receiver and transceiver; empty = none
 
-	Dialects []string `yaml:"dialects" since:"5"` // names of the dialects that the account may use; empty = none
+	Dialects []string `yaml:"dialects" since:"5"` // dialects (emulated gateway HTTP APIs) that the account may use; empty = none
 
-	SignName         string   `yaml:"sign_name"`         // SignName for texts that contain no signature
+	SignName         string   `yaml:"sign_name"`         // SignName for messages without a signature (approved sender name in 【】)
 	Templates        []string `yaml:"templates"`         // TemplateCodes that the account may use; empty = all
 	Signatures       []string `yaml:"signatures"`        // SignNames that the account may use; empty = all
-	FallbackTemplate string   `yaml:"fallback_template"` // TemplateCode with one variable, used for texts that match no template; empty = refuse such texts
-	FallbackAnyText  bool     `yaml:"fallback_any_text"` // also use the fallback template for texts that look like promotions or one-time codes
-	Route            string   `yaml:"route"`             // the account's only route; empty = the key "routes" applies
+	FallbackTemplate string   `yaml:"fallback_template"` // TemplateCode with one variable, used for messages that match no template; empty = refuse them
+	FallbackAnyText  bool     `yaml:"fallback_any_text"` // also use the fallback template for messages that resemble promotional messages or one-time codes
+	Route            string   `yaml:"route"`             // the account's only route; empty = "routes" applies
 	Routes           []string `yaml:"routes"`            // routes that the account uses; empty = all routes without only_named
 
-	Quality     string   `yaml:"quality"`      // "prefer" = move traffic gradually to the routes that deliver best; empty or "off" = use the routes' weights
-	SecondWay   Duration `yaml:"second_way"`   // if a one-time code has no delivery report after this time, send it one more time through another provider; 0 = off
+	Quality     string   `yaml:"quality"`      // "prefer" = move traffic gradually to the routes with the best delivery rate and speed; empty or "off" = use the routes' weights
+	SecondWay   Duration `yaml:"second_way"`   // if a one-time code has no delivery report after this time, resend it once through another provider; 0 = off
 	Pumping     string   `yaml:"pumping"`      // action when the traffic to a phone number prefix is far above its usual level (SMS pumping): "alert" = raise an alert; "pause" = also pause the prefix; empty or "off" = no detection
 	DeadNumbers string   `yaml:"dead_numbers"` // "refuse" = refuse a phone number for a month after it was reported as nonexistent on three different days; empty or "off" = keep sending
 
-	DryRun bool `yaml:"dry_run"` // process messages but skip the API call: no SMS is sent, and receipts report a delivery
+	DryRun bool `yaml:"dry_run"` // process messages but skip the API call: no SMS is sent, and delivery receipts (DLRs) report success
 
 	DefaultMsgIDs map[string]string `yaml:"default_msg_ids"` // maps sm_default_msg_id (1 to 254) to a TemplateCode; empty = none
 	VendorTLVs    bool              `yaml:"vendor_tlvs"`     // accept the TLVs 0x1400 (TemplateCode), 0x1401 (variables as JSON) and 0x1402 (SignName), and add 0x1403 (the API's code) to receipts
@@ -86,16 +86,16 @@ type Account struct {
 	TON1            string   `yaml:"ton_1"`            // meaning of TON 1 in a destination: "international" = the number has a country code; "national" = TON 1 is ignored; empty = inferred from the account's traffic
 	Validity        Duration `yaml:"validity"`         // maximum validity of a message; 0 = the validity of its class
 	KeepTexts       bool     `yaml:"keep_texts"`       // keep a message's text after the message has reached a final state
-	Learn           Duration `yaml:"learn"`            // how long to keep samples of texts that match no template; the samples are used to propose new templates; 0 = off
+	Learn           Duration `yaml:"learn"`            // how long to keep samples of messages that match no template, for proposing new templates; 0 = off
 
-	// accept a text that matches no template, let it fail with err 031, and keep it so that an operator
-	// can send it later; at most 10,000 a day; implies keep_texts, and "learn: 168h" unless learn is set
+	// accept a message that matches no template, fail it with err (receipt error code) 031, and hold it for an
+	// operator to resend; at most 10,000 a day; implies keep_texts, and "learn: 168h" unless learn is set
 	KeepUnmatched bool `yaml:"keep_unmatched" since:"9"`
 
-	PartsTimeout Duration `yaml:"parts_timeout"` // an incomplete long message fails if no further part is accepted for this long; 0 = 5m
+	PartsTimeout Duration `yaml:"parts_timeout"` // an incomplete concatenated message fails if no further part is accepted for this long; 0 = 5m
 
-	Ack       string   `yaml:"ack"`           // when submit_sm_resp is sent: "stored" (default) = after the message is stored; "submitted" = after the API has answered
-	AckWithin Duration `yaml:"ack_within"`    // with "ack: submitted", how long submit_sm_resp waits for the API's answer; default 5s
+	Ack       string   `yaml:"ack"`           // when submit_sm_resp is sent: "stored" (default) = after the message is stored; "submitted" = after the API has responded
+	AckWithin Duration `yaml:"ack_within"`    // with "ack: submitted", how long submit_sm_resp waits for the API's response; default 5s
 	Dedupe    Duration `yaml:"dedupe"`        // a duplicate submit within this time gets the original's message_id and is not sent; 0 = off
 	Priority  string   `yaml:"priority_flag"` // effect of priority_flag 1 to 3: "prefer" (default) = send the message before non-urgent messages; "ignore" = no effect
 	MessageID string   `yaml:"message_id"`    // format of message_ids: hex10 (default) = 10 hexadecimal digits; hex8 = 8 hexadecimal digits; dec10 = 10 decimal digits
@@ -119,8 +119,8 @@ type AccountBind struct {
 
 // Session holds the windows and timers of an account's sessions.
 type Session struct {
-	Window          int      `yaml:"window"`           // the node stops reading from a session that has this many unanswered requests; default 1000
-	DeliverWindow   int      `yaml:"deliver_window"`   // maximum number of unanswered deliver_sm per session; default 100, but 16 for CMPP
+	Window          int      `yaml:"window"`           // the node stops reading from a session that has this many outstanding requests (the SMPP window); default 1000
+	DeliverWindow   int      `yaml:"deliver_window"`   // maximum number of unacknowledged deliver_sm per session; default 100, but 16 for CMPP
 	EnquireLink     Duration `yaml:"enquire_link"`     // idle time before the node sends enquire_link; 0 = the node's setting, but 3m for CMPP
 	ResponseTimeout Duration `yaml:"response_timeout"` // timeout for responses to deliver_sm and enquire_link; 0 = the node's setting, but 1m for CMPP
 }
@@ -132,8 +132,8 @@ type Receipt struct {
 	// format of the message_id in the text and in receipted_message_id: "same" or empty = as in
 	// submit_sm_resp; "decimal" = the hexadecimal message_id as a decimal number, without leading zeros
 	ID string `yaml:"id" since:"9"`
-	// receipts for a message submitted in parts: "each" (default) = one for every part that
-	// requested a receipt; "last" = only one, with the last part's message_id
+	// receipts for a concatenated message: "each" (default) = one for every part that requested a receipt; "last" =
+	// only one, with the last part's message_id
 	Parts string `yaml:"parts"`
 	// time zone of the dates in the text: an offset ("+05:30"), a name (UTC, Europe/Berlin) or
 	// Local (the node's zone); empty = UTC+8
@@ -145,14 +145,14 @@ type Receipt struct {
 
 // A Template is a message template that Alibaba Cloud has approved.
 type Template struct {
-	Code       string             `yaml:"code"`        // TemplateCode that Alibaba Cloud has assigned; other keys refer to the template by this code
+	Code       string             `yaml:"code"`        // TemplateCode that Alibaba Cloud has assigned; other settings refer to the template by this code
 	Text       string             `yaml:"text"`        // approved content with ${name} variables, without the signature
-	Class      string             `yaml:"class"`       // name of the template's class
+	Class      string             `yaml:"class"`       // the template's class (message category)
 	Vars       map[string]VarRule `yaml:"vars"`        // rules by variable name; a variable without a rule gets the defaults
 	PhoneLimit *bool              `yaml:"phone_limit"` // apply the class's phone_limits to this template; default true
 	Numbers    string             `yaml:"numbers"`     // allowed destinations: mainland, international or any; empty = the setting of the class
 
-	ApprovedText string `yaml:"approved_text"` // set this to the approved content if the clients send a different wording, and put the clients' wording in "text"; empty = the same as "text"
+	ApprovedText string `yaml:"approved_text"` // approved content, if the clients' wording in "text" differs; calls to Alibaba Cloud's China site then carry only the variables of approved_text; empty = the same as "text"
 
 	Tencent    Counterpart `yaml:"tencent"`     // the same template at Tencent Cloud; routes of kind tencent need it
 	AliyunIntl Counterpart `yaml:"aliyun_intl"` // the same template at Alibaba Cloud's international site; routes of kind aliyun-intl need it only for mainland numbers
@@ -160,7 +160,7 @@ type Template struct {
 
 // A Counterpart is a template's equivalent at another provider.
 type Counterpart struct {
-	ID        string   `yaml:"id"`        // the provider's id of the template; empty = the provider does not have the template
+	ID        string   `yaml:"id"`        // the provider's template ID; empty = the provider does not have the template
 	Text      string   `yaml:"text"`      // content that this provider has approved, used by the lint checks; Tencent's variables are {1}, {2} and so on; empty = the template's text
 	Vars      []string `yaml:"vars"`      // only for Tencent: names of the template's variables that fill {1}, {2} and so on; empty = their order in the template's text
 	Signature string   `yaml:"signature"` // signature to use at the provider; empty = the message's signature
@@ -180,7 +180,7 @@ type VarRule struct {
 	Min  int    `yaml:"min"`  // minimum length in characters; default 1
 	Max  int    `yaml:"max"`  // maximum length in characters; default 35, or 1000 with "kind: free"
 
-	Shorten bool `yaml:"shorten" since:"8"` // shorten free text that would be refused: take out addresses, emoji and symbols such as 【】 and →, and cut the rest to max
+	Shorten bool `yaml:"shorten" since:"8"` // shorten free text that would be refused: remove addresses, emoji and symbols such as 【】 and →, then truncate the rest to max
 }
 
 // Sync controls how often the bridge compares the policy with Alibaba Cloud's lists of
@@ -192,8 +192,8 @@ type Sync struct {
 // A Class holds the settings for one kind of traffic.
 type Class struct {
 	Validity     Duration     `yaml:"validity"`       // time after which an unsent message expires; default 24h
-	OnUncertain  string       `yaml:"on_uncertain"`   // action if it stays unknown whether an API call sent the message: "resend" (default) = send the message again; "report" = report its state as unknown
-	ResendAfter  Duration     `yaml:"resend_after"`   // how long to wait for the outcome of such a call before on_uncertain applies; default 5m
+	OnUncertain  string       `yaml:"on_uncertain"`   // action if a message remains uncertain (possibly sent by an API call): "resend" (default) = send the message again; "report" = report its state as unknown
+	ResendAfter  Duration     `yaml:"resend_after"`   // how long to wait for the outcome of an uncertain call before on_uncertain applies; default 5m
 	PhoneLimits  []PhoneLimit `yaml:"phone_limits"`   // frequency limits per phone number; empty = none
 	Urgent       bool         `yaml:"urgent"`         // send these messages before the messages of non-urgent classes
 	PhoneLimitBy string       `yaml:"phone_limit_by"` // scope of phone_limits: "sign" (default) = count per signature; "template" = count per signature and template
@@ -201,14 +201,14 @@ type Class struct {
 	BatchWithin  Duration     `yaml:"batch_within"`   // how long a message waits for its batch to fill while another batch call is in progress; default 50ms
 	Hours        string       `yaml:"hours"`          // sending hours, such as "08:00-20:00" (UTC+8); empty = always
 	OffHours     string       `yaml:"off_hours"`      // effect of waiting for the sending hours: "extend" (default) = the waiting time is added to the validity; "count" = the validity is not extended
-	OnLimit      string       `yaml:"on_limit"`       // action when a phone limit or the sending hours would delay a message beyond its validity: "end" (default) = fail it immediately; "wait" = wait until it expires
+	OnLimit      string       `yaml:"on_limit"`       // action when a per-number limit or the sending hours would delay a message beyond its validity: "end" (default) = fail it immediately; "wait" = wait until it expires
 	Numbers      string       `yaml:"numbers"`        // allowed destinations: mainland, international or any; default mainland, but international in the class of that name
 	OnWithdrawn  string       `yaml:"on_withdrawn"`   // action when no provider account has the template and signature: "park" (default) = accept the message and let it wait; "refuse" = refuse it
 	Cost         float64      `yaml:"cost"`           // price of one segment, in any currency; 0 = costs are not counted
 
 	WaitAfterRefusal bool `yaml:"wait_after_refusal"` // always wait for resend_after before resending the messages of a rejected batch; default false
 
-	NewestOnly bool `yaml:"newest_only" since:"5"` // end an unsent message once the API has taken a newer one with the same account, template and phone; default false
+	NewestOnly bool `yaml:"newest_only" since:"5"` // cancel an unsent message once the API has accepted a newer one with the same account, template and recipient; default false
 }
 
 // ResendsRefusedBatch reports whether the unsent messages of a rejected batch may be retried
@@ -226,7 +226,7 @@ type PhoneLimit struct {
 // A Route is a connection to a provider.
 type Route struct {
 	Name        string   `yaml:"name"`        // unique name, used in accounts, metrics and logs
-	Kind        string   `yaml:"kind"`        // dysmsapi (default) for Alibaba Cloud's API, aliyun-intl for its international site, tencent for Tencent Cloud, or smpp for an upstream message centre
+	Kind        string   `yaml:"kind"`        // dysmsapi (default) for Alibaba Cloud's API, aliyun-intl for its international site, tencent for Tencent Cloud, or smpp for an upstream SMSC
 	Endpoint    string   `yaml:"endpoint"`    // host[:port] of the provider; default dysmsapi.aliyuncs.com
 	Plain       bool     `yaml:"plain"`       // use HTTP instead of HTTPS (only for simulators)
 	Credentials string   `yaml:"credentials"` // name of an entry under "credentials" in the node configuration; default "default"
@@ -287,15 +287,15 @@ type RouteSMPP struct {
 	TLS         bool     `yaml:"tls"`          // connect with TLS; the server's certificate must match the endpoint's host; default false
 	SystemType  string   `yaml:"system_type"`  // system_type of the bind, up to 12 characters
 	EnquireLink Duration `yaml:"enquire_link"` // interval between enquire_link requests; default 30s
-	Alphabet    string   `yaml:"alphabet"`     // alphabet of data_coding 0 at the upstream centre: gsm (default), ascii, latin1, utf8, gbk
-	Long        string   `yaml:"long"`         // how to send a text that is too long for one submit_sm: parts (default), or payload (in message_payload)
+	Alphabet    string   `yaml:"alphabet"`     // alphabet of data_coding 0 at the upstream SMSC: gsm (default), ascii, latin1, utf8, gbk
+	Long        string   `yaml:"long"`         // how to send a message that is too long for one submit_sm: parts (default), or payload (in message_payload)
 	SourceAddr  string   `yaml:"source_addr"`  // source_addr for all messages on this route; empty = as submitted
-	Signature   string   `yaml:"signature"`    // "as_is" (default) = leave the text unchanged; "front" = put 【SignName】 before a text that has no signature
+	Signature   string   `yaml:"signature"`    // "as_is" (default) = leave the text unchanged; "front" = prepend 【SignName】 if the text has no signature
 	// format of the message_id in upstream receipts: "same" (default) = as in submit_sm_resp;
 	// "decimal" = decimal, while submit_sm_resp uses hexadecimal; "hex" = hexadecimal, while
 	// submit_sm_resp uses decimal
 	ReceiptIDs string `yaml:"receipt_ids"`
-	// forward the parts of a long incoming message without a prefix such as "(1/2) "
+	// forward the parts of a concatenated incoming message without a prefix such as "(1/2) "
 	UnmarkedParts bool `yaml:"unmarked_parts"`
 }
 
@@ -308,7 +308,7 @@ type Cap struct {
 	Template string `yaml:"template"` // TemplateCode that the cap applies to; empty = all templates together
 	Account  string `yaml:"account"`  // system_id that the cap applies to; empty = all accounts together
 	Per      string `yaml:"per"`      // the window: minute, hour or day
-	Limit    int    `yaml:"limit"`    // maximum number of messages in the window; each part of a long message counts as one
+	Limit    int    `yaml:"limit"`    // maximum number of messages in the window; each part of a concatenated message counts as one
 }
 
 // An Outcome overrides how the bridge handles one error code of the provider's API. Empty

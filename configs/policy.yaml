@@ -1,8 +1,8 @@
-# policy.yaml defines accounts, templates, routes and limits. This file shows every key. Its example is a bank with one
-# account for one-time codes and one for notices. Keys with a default may be left out.
+# policy.yaml defines accounts, templates, routes and limits. This file shows every setting. Its example is a bank with
+# one account for one-time codes and one for notifications. Settings with a default are optional.
 #
 # A new cluster starts with the policy from the node setting policy.file. Apply later changes with `smppctl policy apply
-# FILE`. `smppctl policy check FILE` lists all unknown keys, repeated keys and invalid values.
+# FILE`. `smppctl policy check FILE` lists all unknown or duplicate settings and invalid values.
 
 # the ESME accounts that may bind
 accounts:
@@ -11,19 +11,18 @@ accounts:
     # argon2id hash from `smppctl hash-password`
     # (The password of this example is random and unknown. Replace the hash with your own.)
     password_hash: $argon2id$v=19$m=19456,t=2,p=1$TUmwdKYoly25RRHpGqe0wA$cXHxpbfW2HEob3kXQPqQs3XahwkVpoKcE9uC4GHkM3A
-    # hash of a second password that is accepted while the clients change to the new one; empty = none
+    # hash of a second password that is accepted during password rotation; empty = none
     old_password_hash: ""
 
     # protocol of the account's binds: smpp or cmpp; a CMPP account needs a secret from `smppctl key cmpp`, and a
     # password_hash only for HTTP; empty = smpp
     protocol: ""
-    # CMPP version, 2 or 3; set it only if the clients name a wrong one at the login; 0 = the version that the client
-    # names
+    # CMPP version, 2 or 3; set it only if clients declare the wrong version at login; 0 = the client's declared version
     cmpp_version: 0
 
     # maximum number of bound sessions in the whole cluster; default 10
     binds: 4
-    # rate limit in messages per second; 0 = unlimited
+    # rate limit in messages per second (TPS); 0 = unlimited
     rate: 200
     # maximum number of messages that the rate limit accepts in a burst; 0 = the value of "rate"
     burst: 400
@@ -32,7 +31,7 @@ accounts:
     # maximum number of messages per day (UTC+8); 0 = unlimited
     daily_quota: 500000
 
-    # limits on the money that the account spends; they need prices, in the key "cost" of the classes or routes
+    # the account's spending limits; they require the "cost" setting on classes or routes
     budget:
       # budget per day (UTC+8); 0 = unlimited
       day: 0
@@ -40,7 +39,7 @@ accounts:
       month: 0
       # warn when this percentage of a budget is spent; 0 = 80
       warn_percent: 80
-      # which messages are stopped when a budget is used up: non_urgent (one-time codes are still sent), all or none;
+      # which messages are stopped when a budget is exhausted: non_urgent (one-time codes are still sent), all or none;
       # empty = non_urgent
       stop: non_urgent
 
@@ -60,9 +59,9 @@ accounts:
 
     # windows and timers of the account's sessions
     session:
-      # the node stops reading from a session that has this many unanswered requests; default 1000
+      # the node stops reading from a session that has this many outstanding requests (the SMPP window); default 1000
       window: 1000
-      # maximum number of unanswered deliver_sm per session; default 100, but 16 for CMPP
+      # maximum number of unacknowledged deliver_sm per session; default 100, but 16 for CMPP
       deliver_window: 100
       # idle time before the node sends enquire_link; 0 = the node's setting, but 3m for CMPP
       enquire_link: 0s
@@ -73,30 +72,31 @@ accounts:
     # bind.types must then exclude receiver and transceiver; empty = none
     webhook: ""
 
-    # names of the dialects that the account may use; empty = none
+    # dialects (emulated gateway HTTP APIs) that the account may use; empty = none
     dialects: []
 
-    # SignName for texts that contain no signature
+    # SignName for messages without a signature (approved sender name in 【】)
     sign_name: 速通银行
     # TemplateCodes that the account may use; empty = all
     templates: [SMS_271530001]
     # SignNames that the account may use; empty = all
     signatures: [速通银行]
-    # TemplateCode with one variable, used for texts that match no template; empty = refuse such texts
+    # TemplateCode with one variable, used for messages that match no template; empty = refuse them
     fallback_template: ""
-    # also use the fallback template for texts that look like promotions or one-time codes
+    # also use the fallback template for messages that resemble promotional messages or one-time codes
     fallback_any_text: false
-    # the account's only route; empty = the key "routes" applies
+    # the account's only route; empty = "routes" applies
     route: ""
     # routes that the account uses; empty = all routes without only_named
     routes: []
-    # process messages but skip the API call: no SMS is sent, and receipts report a delivery
-    # (These messages do not count against any route's qps, or against the phone limits of other accounts.)
+    # process messages but skip the API call: no SMS is sent, and delivery receipts (DLRs) report success
+    # (These messages do not count against any route's qps, or against the per-number limits of other accounts.)
     dry_run: false
 
-    # "prefer" = move traffic gradually to the routes that deliver best; empty or "off" = use the routes' weights
+    # "prefer" = move traffic gradually to the routes with the best delivery rate and speed; empty or "off" = use the
+    # routes' weights
     quality: ""
-    # if a one-time code has no delivery report after this time, send it one more time through another provider; 0 = off
+    # if a one-time code has no delivery report after this time, resend it once through another provider; 0 = off
     second_way: 0s
     # action when the traffic to a phone number prefix is far above its usual level (SMS pumping): "alert" = raise an
     # alert; "pause" = also pause the prefix; empty or "off" = no detection
@@ -122,19 +122,18 @@ accounts:
     validity: 0s
     # keep a message's text after the message has reached a final state
     keep_texts: false
-    # how long to keep samples of texts that match no template; the samples are used to propose new
-    # templates; 0 = off
+    # how long to keep samples of messages that match no template, for proposing new templates; 0 = off
     learn: 0s
-    # accept a text that matches no template, let it fail with err 031, and keep it so that an operator
-    # can send it later; at most 10,000 a day; implies keep_texts, and "learn: 168h" unless learn is set
+    # accept a message that matches no template, fail it with err (receipt error code) 031, and hold it for an operator
+    # to resend; at most 10,000 a day; implies keep_texts, and "learn: 168h" unless learn is set
     keep_unmatched: false
-    # an incomplete long message fails if no further part is accepted for this long; 0 = 5m
+    # an incomplete concatenated message fails if no further part is accepted for this long; 0 = 5m
     parts_timeout: 0s
 
     # when submit_sm_resp is sent: "stored" (default) = after the message is stored; "submitted" = after the API has
-    # answered
+    # responded
     ack: stored
-    # with "ack: submitted", how long submit_sm_resp waits for the API's answer; default 5s
+    # with "ack: submitted", how long submit_sm_resp waits for the API's response; default 5s
     ack_within: 5s
     # a duplicate submit within this time gets the original's message_id and is not sent; 0 = off
     dedupe: 0s
@@ -159,8 +158,8 @@ accounts:
       # format of the message_id in the text and in receipted_message_id: "same" or empty = as in submit_sm_resp;
       # "decimal" = the hexadecimal message_id as a decimal number, without leading zeros
       id: ""
-      # receipts for a message submitted in parts: "each" (default) = one for every part that requested a receipt;
-      # "last" = only one, with the last part's message_id
+      # receipts for a concatenated message: "each" (default) = one for every part that requested a receipt; "last" =
+      # only one, with the last part's message_id
       parts: each
       # time zone of the dates in the text: an offset ("+05:30"), a name (UTC, Europe/Berlin) or Local (the node's
       # zone); empty = UTC+8
@@ -174,14 +173,14 @@ accounts:
       # its own messages
       # (Example: ["10690000", "106900001*"]. The longest match wins.)
       dest_codes: []
-      # how to deliver a text that is too long for one deliver_sm: parts (default), or payload (in message_payload)
+      # how to deliver a message that is too long for one deliver_sm: parts (default), or payload (in message_payload)
       long: parts
       # how long an incoming message waits for a receiver bind; default 72h
       keep: 72h
       # deliver only incoming messages to dest_codes, and no other replies to the account's messages; opt-outs
       # still apply
       ignore_replies: false
-      # deliver a text that contains one of €[]{}\^|~ as data_coding 0 with GSM escapes, instead of UCS-2
+      # deliver a message that contains one of €[]{}\^|~ as data_coding 0 with GSM escapes, instead of UCS-2
       gsm_escape: false
 
     # how subscribers opt out of the account's messages
@@ -197,7 +196,7 @@ accounts:
       # classes that are blocked after an opt-out; default promotion
       classes: [promotion]
 
-  # A core banking system that sends notices. Omitted keys have their defaults.
+  # A core banking system that sends notifications. Omitted settings have their defaults.
   - system_id: bank-notice
     password_hash: $argon2id$v=19$m=19456,t=2,p=1$l03irRUYuOiF7v8JYLR2OQ$AQmzCp1UZBB3uRYWi9XO2SSEKcy/9qx5XigxvT2rj08
     rate: 500
@@ -214,14 +213,14 @@ signatures:
 
 # approved templates
 templates:
-  # TemplateCode that Alibaba Cloud has assigned; other keys refer to the template by this code
+  # TemplateCode that Alibaba Cloud has assigned; other settings refer to the template by this code
   - code: SMS_271530001
     # approved content with ${name} variables, without the signature
     text: 您的验证码是${code}，5分钟内有效，请勿泄露给他人。
-    # set this to the approved content if the clients send a different wording, and put the clients'
-    # wording in "text"; empty = the same as "text"
+    # approved content, if the clients' wording in "text" differs; calls to Alibaba Cloud's China site then carry only
+    # the variables of approved_text; empty = the same as "text"
     approved_text: ""
-    # name of the template's class
+    # the template's class (message category)
     class: otp
     # rules by variable name; a variable without a rule gets the defaults
     vars:
@@ -263,7 +262,8 @@ templates:
         min: 4
         # maximum length in characters; default 35, or 1000 with "kind: free"
         max: 6
-        # shorten free text that would be refused: take out addresses, emoji and symbols such as 【】 and →, and cut the rest to max
+        # shorten free text that would be refused: remove addresses, emoji and symbols such as 【】 and →, then truncate
+        # the rest to max
         shorten: false
     # apply the class's phone_limits to this template; default true
     phone_limit: true
@@ -271,7 +271,7 @@ templates:
     numbers: ""
     # the same template at Tencent Cloud; routes of kind tencent need it
     tencent:
-      # the provider's id of the template; empty = the provider does not have the template
+      # the provider's template ID; empty = the provider does not have the template
       id: ""
       # content that this provider has approved, used by the lint checks; Tencent's variables are
       # {1}, {2} and so on; empty = the template's text
@@ -284,7 +284,7 @@ templates:
     # the same template at Alibaba Cloud's international site; routes of kind aliyun-intl need it only for mainland
     # numbers
     aliyun_intl:
-      # the provider's id of the template, such as SMS_1234567; empty = the provider does not have the template
+      # the provider's template ID, such as SMS_1234567; empty = the provider does not have the template
       id: ""
       # content that this provider has approved, used by the lint checks; empty = the template's text
       text: ""
@@ -309,16 +309,17 @@ templates:
 
 # traffic classes by name; the four built-in classes always exist
 #
-# The built-in classes follow, with hours added for promotions. You can override single keys or add classes.
+# The built-in classes follow, with hours added for promotional messages. You can override individual settings or add
+# classes.
 classes:
   # One-time codes must be neither late nor duplicated.
   otp:
     # time after which an unsent message expires; default 24h
     validity: 5m
-    # action if it stays unknown whether an API call sent the message: "resend" (default) = send the
-    # message again; "report" = report its state as unknown
+    # action if a message remains uncertain (possibly sent by an API call): "resend" (default) = send the message again;
+    # "report" = report its state as unknown
     on_uncertain: report
-    # how long to wait for the outcome of such a call before on_uncertain applies; default 5m
+    # how long to wait for the outcome of an uncertain call before on_uncertain applies; default 5m
     resend_after: 5m
     # frequency limits per phone number; empty = none
     phone_limits:
@@ -340,18 +341,20 @@ classes:
     # always wait for resend_after before resending the messages of a rejected batch; default false
     # (Otherwise, a class with "on_uncertain: resend" resends them as soon as the API shows that they were not sent.)
     wait_after_refusal: false
-    # end an unsent message once the API has taken a newer one with the same account, template and phone; default false
-    # (Its receipt says DELETED, err 093. Leave this off if two codes to one phone can be valid together.)
+    # cancel an unsent message once the API has accepted a newer one with the same account, template and recipient;
+    # default false
+    # (Its receipt says DELETED, err 093. Leave this off if two codes for one recipient can be valid together.)
     newest_only: false
     # sending hours, such as "08:00-20:00" (UTC+8); empty = always
     hours: ""
     # effect of waiting for the sending hours: "extend" (default) = the waiting time is added to the validity; "count" =
     # the validity is not extended
     # (Only the first wait extends the validity, and never in an urgent class. An account's validity and the ESME's
-    # validity_period are not extended. With "count", a promotion that the API rejects at night is not retried.)
+    # validity_period are not extended. With "count", a promotional message that the API rejects at night is not
+    # retried.)
     off_hours: extend
-    # action when a phone limit or the sending hours would delay a message beyond its validity: "end" (default) = fail
-    # it immediately; "wait" = wait until it expires
+    # action when a per-number limit or the sending hours would delay a message beyond its validity: "end" (default) =
+    # fail it immediately; "wait" = wait until it expires
     on_limit: end
     # allowed destinations: mainland, international or any; default mainland, but international in the class of that
     # name
@@ -359,8 +362,8 @@ classes:
     numbers: mainland
     # action when no provider account has the template and signature: "park" (default) = accept the message and let
     # it wait; "refuse" = refuse it
-    # (See the key "sync". A refusal has the status ESME_RINVDFTMSGID. Messages that are already accepted always wait
-    # until they can be sent or expire.)
+    # (See "sync". A refusal has the status ESME_RINVDFTMSGID. Messages that are already accepted always wait until they
+    # can be sent or expire.)
     on_withdrawn: park
     # price of one segment, in any currency; 0 = costs are not counted
     cost: 0
@@ -372,7 +375,7 @@ classes:
     phone_limit_by: template
     batch: 100
   promotion:
-    # Alibaba Cloud accepts promotions only in these hours. The built-in class has no hours, so keep this key.
+    # Alibaba Cloud accepts promotional messages only in these hours. Keep this setting: the built-in class has none.
     hours: "08:00-20:00"
     validity: 12h
     on_uncertain: resend
@@ -392,16 +395,16 @@ classes:
 # connections to the providers that send the messages
 #
 # A message can use the routes of its ESME account that have its template and signature. The healthy routes with the
-# lowest priority value share the traffic by weight. When a route fails, its circuit opens for a while. The route is
-# then probed with one message at a time.
+# lowest priority value share the traffic by weight. When a route fails, its circuit breaker opens temporarily. The
+# route is then probed with one message at a time.
 routes:
   # unique name, used in accounts, metrics and logs
   - name: mainland
-    # dysmsapi (default) for Alibaba Cloud's API, aliyun-intl for its international site, tencent for Tencent Cloud,
-    # or smpp for an upstream message centre
+    # dysmsapi (default) for Alibaba Cloud's API, aliyun-intl for its international site, tencent for Tencent Cloud, or
+    # smpp for an upstream SMSC
     kind: dysmsapi
     # host[:port] of the provider; default dysmsapi.aliyuncs.com
-    # (Without this key, a route of kind tencent uses sms.tencentcloudapi.com, and one of kind aliyun-intl uses
+    # (If omitted, a route of kind tencent uses sms.tencentcloudapi.com, and one of kind aliyun-intl uses
     # dysmsapi.ap-southeast-1.aliyuncs.com.)
     endpoint: dysmsapi.aliyuncs.com
     # use HTTP instead of HTTPS (only for simulators)
@@ -419,8 +422,8 @@ routes:
     timeout: 5s
     # your name for the route's account at the provider; empty = the name of the credentials
     # (An account error is, for example, an unpaid bill. If calls for different phone numbers get such errors, the
-    # circuits of all routes of the account open. Rename a route when you change its account or kind. Otherwise its
-    # uncertain calls cannot be queried.)
+    # circuit breakers of all the account's routes open. Rename a route when you change its account or kind. Otherwise
+    # its uncertain calls cannot be queried.)
     account: ""
     # messages use the healthy routes that have the lowest priority number; default 0
     priority: 0
@@ -452,18 +455,18 @@ routes:
       system_type: ""
       # interval between enquire_link requests; default 30s
       enquire_link: 30s
-      # alphabet of data_coding 0 at the upstream centre: gsm (default), ascii, latin1, utf8, gbk
+      # alphabet of data_coding 0 at the upstream SMSC: gsm (default), ascii, latin1, utf8, gbk
       alphabet: gsm
-      # how to send a text that is too long for one submit_sm: parts (default), or payload (in message_payload)
+      # how to send a message that is too long for one submit_sm: parts (default), or payload (in message_payload)
       long: parts
       # source_addr for all messages on this route; empty = as submitted
       source_addr: ""
-      # "as_is" (default) = leave the text unchanged; "front" = put 【SignName】 before a text that has no signature
+      # "as_is" (default) = leave the text unchanged; "front" = prepend 【SignName】 if the text has no signature
       signature: as_is
       # format of the message_id in upstream receipts: "same" (default) = as in submit_sm_resp; "decimal" = decimal,
       # while submit_sm_resp uses hexadecimal; "hex" = hexadecimal, while submit_sm_resp uses decimal
       receipt_ids: same
-      # forward the parts of a long incoming message without a prefix such as "(1/2) "
+      # forward the parts of a concatenated incoming message without a prefix such as "(1/2) "
       unmarked_parts: false
     # settings for a route of kind tencent
     tencent:
@@ -489,7 +492,7 @@ routes:
   #   priority: 1
   #   templates: [SMS_271530001]
 
-  # An upstream message centre, such as a carrier's, used only while the other routes are down. It receives the texts
+  # An upstream SMSC, such as a carrier's, used only while the other routes are down. It receives the message text
   # unchanged. It cannot be queried, so uncertain messages are reported as unknown and are never resent. Its credentials
   # need "source: smpp".
   # - name: operator
@@ -501,7 +504,7 @@ routes:
   #   priority: 2
   #   smpp: {tls: true}
 
-  # Tencent Cloud, for the templates that have the key "tencent". Its credentials need "source: tencent".
+  # Tencent Cloud, for the templates that have the "tencent" setting. Its credentials need "source: tencent".
   # - name: tencent
   #   kind: tencent
   #   credentials: tencent
@@ -521,10 +524,10 @@ routes:
   #   credentials: simulator
   #   only_named: true
 
-# limits on accepted messages by phone number prefix, template or account; empty = none
+# volume limits on accepted messages by phone number prefix, template or account; empty = none
 #
 # Messages above a cap are refused with ESME_RTHROTTLED. All matching messages share one counter. A cap with a template
-# does not count messages submitted in parts, because their template is known only after reassembly.
+# does not count concatenated messages, because their template is known only after reassembly.
 caps:
   # unique name, used in metrics and logs
   - name: abroad
@@ -536,11 +539,11 @@ caps:
     account: ""
     # the window: minute, hour or day
     per: day
-    # maximum number of messages in the window; each part of a long message counts as one
+    # maximum number of messages in the window; each part of a concatenated message counts as one
     limit: 100
   - {name: codes, template: SMS_271530001, account: bank-otp, per: hour, limit: 100000}
 
-# regular check that Alibaba Cloud still approves the templates and signatures of the policy
+# periodic check that Alibaba Cloud still approves the templates and signatures of the policy
 #
 # A route does not send a template or signature that is missing, withdrawn or rejected in its Alibaba Cloud account. The
 # AccessKey needs permission to list templates and signatures. Without that permission, or when the lists are a day old,
@@ -575,17 +578,17 @@ queues:
     # number of concurrent long polls per queue; default 8
     receivers: 8
 
-# send URLs of other gateways that the HTTP API also serves; empty = none
+# emulations of other gateways' send URLs, served by the HTTP API; empty = none
 dialects:
-  # unique name, which accounts list in their key "dialects"
+  # unique name, which accounts list in "dialects"
   - name: his
-    # built-in dialect that supplies all other keys: kannel, jasmin or alertmanager; empty = none
+    # built-in dialect that supplies all other settings: kannel, jasmin or alertmanager; empty = none
     like: ""
     # path of the URL, outside /api/ and /readyz; required unless "like" supplies it
     path: /sms.aspx
-    # system_id for callers that send only a key; empty = the request names the account
+    # system_id for callers that send only an API key; empty = the request specifies the account
     account: ""
-    # the caller's names of the fields
+    # the caller's field names
     fields:
       # field with the account's system_id; empty = account
       account: account
@@ -593,15 +596,15 @@ dialects:
       password: password
       # field with the phone numbers, separated by commas or semicolons; empty = phone
       phone: mobile
-      # field with the text of the message; empty = content
+      # field with the message text; empty = content
       content: content
-      # field with the caller's unique name for a message; empty = none
+      # field with the caller's unique message reference; empty = none
       ref: ""
     # a request that sets one of these fields is refused; other unknown fields are ignored
     empty: [sendTime]
-    # charset of requests and answers: utf8 or gbk; empty = utf8
+    # charset of requests and responses: utf8 or gbk; empty = utf8
     charset: gbk
-    # the answer, with the variables ${id}, ${code}, ${message} and ${count}
+    # the response, with the variables ${id}, ${code}, ${message} and ${count}
     answer:
       # Content-Type, which also decides how variables are escaped; empty = text/plain
       type: application/json
@@ -634,7 +637,7 @@ reconcile: "10:00"
 traces:
   # percentage of all messages that are traced; 0 = none
   percent: 1
-  # how many messages per second may join a trace that a client has begun, for each account and node; 0 = none
+  # how many messages per second may join a client-initiated trace, per account and node; 0 = none
   client_rate: 10
 
 # overrides for the API's error codes (a key such as "isp." matches a prefix); `smppctl outcomes` prints the built-in

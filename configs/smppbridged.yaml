@@ -1,8 +1,8 @@
 # smppbridged.yaml: the configuration of one node, read at start by `smppbridged run --config FILE`.
 #
-# This file shows every key with its default. You can leave out any key. `smppctl config check FILE` lists all unknown
-# keys, repeated keys and invalid values without starting a node. Write durations as 30s, 5m or 48h. Accounts, templates
-# and routes are in policy.yaml.
+# This file shows every setting with its default. All settings are optional. `smppctl config check FILE` lists all
+# unknown or duplicate settings and invalid values without starting a node. Write durations as 30s, 5m or 48h. Accounts,
+# templates and routes are in policy.yaml.
 
 # the node's unique name (letters, digits, ".", "_" and "-"); empty = the name stored in data_dir, or the host name for
 # a new node
@@ -80,14 +80,14 @@ http:
     from: []
   # accept passwords and tokens over plain HTTP from other hosts; default false
   insecure: false
-  # who may use the listener until the first user exists: empty = everybody, without a login; "required" = only
-  # admin.sock and the paths that never need a login
+  # who may use the listener until the first user exists: empty = anyone, without a login; "required" = only admin.sock
+  # and the paths that never need a login
   login: ""
   # logins through an OpenID Connect provider
   oidc:
     # URL of the provider; empty = no OpenID Connect
     issuer: ""
-    # the bridge's id at the provider
+    # the bridge's client ID at the provider
     client_id: ""
     # file of mode 0600 that holds the client secret
     client_secret_file: ""
@@ -120,7 +120,7 @@ api:
   # accept plain HTTP from any address, not only from loopback and proxy.from; default false
   insecure: false
 
-# The listener for delivery reports and incoming messages that Alibaba Cloud pushes. Enter this URL in its console:
+# The listener for delivery reports and incoming (MO) messages that Alibaba Cloud pushes. Enter this URL in its console:
 # https://YOUR-PROXY/callback/SECRET/smsreport. Set either secret or secret_file. To create the file:
 #   (umask 077; openssl rand -hex 24 > callback_secret)
 # The URLs for the other providers are https://YOUR-PROXY/callback/SECRET/tencent and
@@ -136,19 +136,19 @@ callback:
   # addresses and networks (CIDR) that are allowed to push reports; behind a proxy, list the proxy's address; empty =
   # any
   from: []
-  # if the cluster is slow to record pushed reports, answer the provider as soon as a majority of the nodes has saved
-  # them to disk; false = always wait until they are recorded; default true
+  # if the cluster is slow to record pushed reports, respond to the provider once a quorum of nodes has saved them to
+  # disk; false = always wait until they are recorded; default true
   spool: true
 
 # Raft and the connections between nodes. A single node is also a cluster. To add nodes, see cluster.md.
 cluster:
-  # address for traffic between nodes, which includes texts and phone numbers; a non-loopback address needs cluster.tls
-  # or cluster.insecure; default 127.0.0.1:7775
+  # address for traffic between nodes, which includes message text and phone numbers; a non-loopback address needs
+  # cluster.tls or cluster.insecure; default 127.0.0.1:7775
   listen: 127.0.0.1:7775
   # host:port that the other nodes dial; empty = the listen address
   advertise: ""
-  # identifies this cluster in the message ids sent to Alibaba Cloud (OutId); 1 to 8 characters of
-  # a-z and 0-9; read only when a cluster is created; empty = random
+  # identifies this cluster in the message IDs sent to Alibaba Cloud (OutId); 1 to 8 characters of a-z and 0-9; read
+  # only when a cluster is created; empty = random
   cluster_id: ""
   # create a new cluster if the node has no data; false = wait until the node is added to a cluster;
   # default true
@@ -169,18 +169,18 @@ cluster:
     names: []
   # allow unencrypted traffic outside loopback; anyone who can connect can then read and write the state; default false
   insecure: false
-  # how long the Raft log keeps applied entries, which include texts and phone numbers; 10s to 2160h; use the same value
-  # on all nodes; default 24h
+  # how long the Raft log keeps applied entries, which include message text and phone numbers; 10s to 2160h; use the
+  # same value on all nodes; default 24h
   log_age: 24h
-  # keep a way back to the old release: the cluster version does not rise after an upgrade, and policy keys that it does
-  # not know are refused; default false
+  # allow rollback to the previous release: the cluster version is not raised after an upgrade, and policy settings that
+  # it does not support are refused; default false
   hold_version: false
 
 # The policy file.
 policy:
   # initial policy of a new cluster: a file, or a directory of *.yaml files; relative to this file; empty = none; default policy.yaml
   file: policy.yaml
-  # apply changes of the file at start and on SIGHUP; default false
+  # apply changes to the file at startup and on SIGHUP; default false
   follow: false
   # read the file at this interval and apply its changes; needs follow: true; 0s = never
   watch: 0s
@@ -189,16 +189,16 @@ policy:
 log:
   # lowest level that is logged: debug, info (default), warn, error
   level: info
-  # format of the lines: json (default), text
+  # log format: json (default), text
   format: json
 
-# A file with the results of messages, for log collectors.
+# A file of message outcomes, for log collectors.
 message_log:
-  # write one JSON line for each message that ends while this node is the leader; default true
+  # write one JSON line for each message that completes while this node is the leader; default true
   enabled: true
   # absolute path; empty = messages.log in $LOGS_DIRECTORY (set by systemd), or else in data_dir/log
   file: ""
-  # share of the delivered messages that get a line, 0 to 1; all other messages always get a line; default 1
+  # fraction of delivered messages that are logged, 0 to 1; all other messages are always logged; default 1
   sample: 1
   # maximum number of lines per second for delivered messages; 0 = unlimited; default 3000
   max_rate: 3000
@@ -210,7 +210,7 @@ message_log:
 # sources of AccessKeys and passwords; routes and queues refer to them by name
 credentials:
   default:
-    # where the key or the password comes from; default chain
+    # source of the AccessKey or password; default chain
     #
     #   chain        the first of env, oidc, profile and instance that has a key
     #   file         an AccessKey in a file
@@ -247,7 +247,7 @@ credentials:
     role_duration: 0s
     # for assume_role and oidc: host[:port], such as sts-vpc.cn-hangzhou.aliyuncs.com within a VPC; empty = sts.aliyuncs.com
     sts_endpoint: ""
-    # for smpp: PEM file with the CAs of the upstream message centres; empty = the system's CAs
+    # for smpp: PEM file with the CAs of the upstream SMSCs; empty = the system's CAs
     ca_file: ""
   # Without a stored AccessKey, on an ECS instance that has a RAM role:
   # default:
@@ -257,7 +257,7 @@ credentials:
   #   source: assume_role
   #   base: default
   #   role_arn: acs:ram::1234567890123456:role/sms
-  # Another message centre, for a route of kind smpp with `credentials: operator`:
+  # An upstream SMSC, for a route of kind smpp with `credentials: operator`:
   # operator:
   #   source: smpp
   #   file: operator.password
@@ -266,35 +266,34 @@ credentials:
   #   source: tencent
   #   file: tencent.key
 
-# The record of all messages, for searches and bills.
+# The searchable message history (CDRs), also used for billing.
 journal:
   # record every message and its processing steps in data_dir/journal (about 350 bytes per message); false = record
   # nothing, but keep existing files; default true
   enabled: true
   # how long messages stay in the journal, counted from the end of their day; default 3720h (155 days)
   retention: 3720h
-  # also store the message texts, including one-time codes; use the same value on all nodes; default false
+  # also store message text, including one-time codes (OTPs); use the same value on all nodes; default false
   texts: false
 
-# The export of OpenTelemetry traces. The policy's key "traces" selects the messages.
+# The export of OpenTelemetry traces. The policy setting "traces" selects the messages.
 traces:
   # full URL of an OTLP/HTTP receiver, such as http://127.0.0.1:4318/v1/traces; empty = no traces
   endpoint: ""
 
-# Posts to a chat group when a serious problem starts and ends.
+# Group chat notifications when a serious problem (built-in alert) fires or resolves.
 notify:
-  # file of mode 0600 with the URL of a group robot of DingTalk, WeCom or Feishu; a second line may hold the robot's
-  # secret; relative to this file, or $CREDENTIALS_DIRECTORY/name under systemd; set it on all nodes; empty = no posts
+  # file of mode 0600 with the URL of a DingTalk, WeCom or Feishu group bot; a second line may hold the bot's secret;
+  # relative to this file, or $CREDENTIALS_DIRECTORY/name under systemd; set it on all nodes; empty = no notifications
   url_file: ""
-  # language of the posts: zh (default), en
+  # notification language: zh (default), en
   language: zh
-  # time in UTC+8, such as "09:00", of a daily post with yesterday's figures and the open problems; empty = none
+  # time in UTC+8, such as "09:00", of a daily summary of yesterday's statistics and open problems; empty = none
   daily_at: ""
 
 # how long a finished message stays in the state file, where clients can query it; the journal has its own retention;
 # default 72h
 retention: 72h
 
-# time that clients get to finish their requests when the node stops; make it longer than each account's ack_within;
-# default 20s
+# grace period for in-flight client requests at shutdown; make it longer than each account's ack_within; default 20s
 drain_time: 20s

@@ -10,7 +10,7 @@ type NodeTraces struct {
 // Traces selects the messages that get an OpenTelemetry trace.
 type Traces struct {
 	Percent    float64 `yaml:"percent"`     // percentage of all messages that are traced; 0 = none
-	ClientRate int     `yaml:"client_rate"` // how many messages per second may join a trace that a client has begun, for each account and node; 0 = none
+	ClientRate int     `yaml:"client_rate"` // how many messages per second may join a client-initiated trace, per account and node; 0 = none
 }
 
 func (t NodeTraces) check(c *checker) {
