@@ -46,7 +46,7 @@ func newDev() *cobra.Command {
 	var f devFlags
 	cmd := &cobra.Command{
 		Use:   "dev",
-		Short: "Run a trial node with a built-in simulator of the SMS API",
+		Short: "Run a demo node with a built-in simulator of the SMS API",
 		Args:  noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if err := new(slog.LevelVar).UnmarshalText([]byte(f.logLevel)); err != nil {
@@ -75,7 +75,7 @@ func newDev() *cobra.Command {
 	fl.StringVar(&f.data, "data", "", "data directory (default: a temporary directory that is removed at exit)")
 	fl.IntVar(&f.node, "node", 0, "number of this node (1 to 9) in a local cluster; node N adds N-1 to each default port; needs --data")
 	fl.BoolVar(&f.paused, "paused", false, "accept and store messages, but send none until \"smppctl resume all\"")
-	fl.BoolVar(&f.approve, "approve", false, "let the simulator approve filed signatures and templates at once, to rehearse moving a system")
+	fl.BoolVar(&f.approve, "approve", false, "let the simulator approve submitted signatures and templates immediately, to rehearse onboarding a legacy system")
 	fl.StringVar(&f.logLevel, "log-level", "warn", "debug, info, warn or error")
 	return cmd
 }

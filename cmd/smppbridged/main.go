@@ -109,7 +109,7 @@ func isDamage(err error) bool {
 func newRoot() *cobra.Command {
 	root := &cobra.Command{
 		Use:           "smppbridged",
-		Short:         "An SMPP message centre in front of Alibaba Cloud's SMS API",
+		Short:         "An SMPP server (SMSC) in front of Alibaba Cloud's SMS API",
 		SilenceUsage:  true,
 		SilenceErrors: true,
 		Version:       buildinfo.Version(),

@@ -36,7 +36,7 @@ func newRecover() *cobra.Command {
 		Use:   "recover --config FILE [--backup FILE]",
 		Short: "Rebuild a cluster from one node's data or from a backup",
 		Long: `Create a single-node cluster in a new epoch, from this node's data or from a backup that
-"smppctl cluster snapshot" wrote. Use it when a majority of the nodes is permanently lost.
+"smppctl cluster snapshot" wrote. Use it when quorum (a majority of the nodes) is permanently lost.
 Use it with --restored when all data were restored from an old copy.
 
 Without --yes, the command only prints its plan and changes nothing.

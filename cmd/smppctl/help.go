@@ -10,16 +10,16 @@ import (
 )
 
 const rootHelp = `Manage and inspect smppbridge. Begin with "smppctl status", or open the web console,
-by default at http://127.0.0.1:9775/. To start a trial node, run "smppbridged dev".
+by default at http://127.0.0.1:9775/. To start a demo node, run "smppbridged dev".
 
 Commands share these flags, where they apply:
   --http             the node's admin listener
   --account, --phone an account's system_id, and a phone number
   --since, --before  a time such as today, 10:00, 2026-01-05 or 30m, in UTC+8
-  --unmasked         show whole phone numbers
+  --unmasked         show full phone numbers
   --json             print JSON; exports also have --format csv
-  --dry-run, --yes   only show a change, or make it without a question
-  --lang             en or zh (中文); every command accepts it, and the daily ones answer in Chinese`
+  --dry-run, --yes   only show a change, or make it without confirmation
+  --lang             en or zh (中文); every command accepts it, and the daily ones respond in Chinese`
 
 // addUsageToErrors makes all subcommands of parent print their usage line after an invalid
 // argument or flag.

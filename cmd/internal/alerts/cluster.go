@@ -14,7 +14,7 @@ var clusterAlerts = []*Alert{{
 	Conditions: []*Condition{{}},
 	Prometheus: Rule{
 		Expr:    `up{job="smppbridge"} == 0`,
-		Summary: "Node {{ or $labels.node $labels.instance }} does not answer.",
+		Summary: "Node {{ or $labels.node $labels.instance }} is down or unreachable.",
 		Cause:   "node", Follows: "disk",
 	},
 }, {
@@ -25,14 +25,14 @@ var clusterAlerts = []*Alert{{
 	Prometheus: Rule{
 		Note:    "This also fires if no node is scraped.",
 		Expr:    `(max(smppbridge_cluster_leader) or vector(0)) == 0`,
-		Summary: "No node leads; nothing is accepted or sent.",
+		Summary: "The cluster has no leader; no message is accepted or sent.",
 		Cause:   "cluster",
 	},
 }, {
 	Name: "LeadershipUnstable",
 	Prometheus: Rule{
 		Expr:    `max(max_over_time(smppbridge_cluster_term[15m])) - min(min_over_time(smppbridge_cluster_term[15m])) > 3`,
-		Summary: "{{ $value }} elections within 15 minutes.",
+		Summary: `{{ $value | printf "%.0f" }} leader elections in the last 15 minutes.`,
 		Follows: "cluster",
 	},
 }, {
@@ -40,7 +40,7 @@ var clusterAlerts = []*Alert{{
 	Prometheus: Rule{
 		Note:    "This is the view of the leader. Three nodes cannot survive a second loss.",
 		Expr:    `max by (member) (smppbridge_cluster_member_heard_seconds and on (instance) smppbridge_cluster_leader == 1) > 30`,
-		Summary: "Member {{ $labels.member }} does not answer the others.",
+		Summary: "Member {{ $labels.member }} is not responding to its peers.",
 		Follows: "node disk",
 	},
 }, {
@@ -50,7 +50,7 @@ var clusterAlerts = []*Alert{{
 	Conditions: []*Condition{{}},
 	Prometheus: Rule{
 		Expr:    `smppbridge_cluster_member_unreachable == 1`,
-		Summary: "Node {{ or $labels.node $labels.instance }} cannot reach {{ $labels.member }}, although both run.",
+		Summary: "Node {{ or $labels.node $labels.instance }} cannot reach {{ $labels.member }}, although both are running.",
 	},
 }, {
 	Name: "MemberUnfit", About: adminapi.KindNode, Wait: 5 * time.Minute,
@@ -87,14 +87,14 @@ var clusterAlerts = []*Alert{{
 	Name: "ClockOff", Wait: time.Minute,
 	Prometheus: Rule{
 		Expr:    `abs(smppbridge_cluster_clock_offset_seconds) > 0.5`,
-		Summary: "The clock of {{ or $labels.node $labels.instance }} is off by {{ $value | humanizeDuration }}; from 2 s on the node does not lead.",
+		Summary: "The clock of {{ or $labels.node $labels.instance }} is off by {{ $value | humanizeDuration }}; at 2 s or more, the node cannot be the leader.",
 	},
 }, {
 	Name: "ClockWrong", About: adminapi.KindNode, Wait: 2 * time.Minute,
 	Conditions: []*Condition{{Value: gauge("cluster_clock_wrong")}},
 	Prometheus: Rule{
 		Expr:    `smppbridge_cluster_clock_wrong == 1`,
-		Summary: "The clock of {{ or $labels.node $labels.instance }} or the time in its state is wrong; /readyz says how.",
+		Summary: "The clock of {{ or $labels.node $labels.instance }} or the time in its state is wrong; see /readyz for details.",
 	},
 }, {
 	Name: "StatesDiffer", About: adminapi.KindCluster, Serious: true,
@@ -108,7 +108,7 @@ var clusterAlerts = []*Alert{{
 	}},
 	Prometheus: Rule{
 		Expr:    `max(smppbridge_cluster_diverged_members) > 0 or sum(increase(smppbridge_cluster_undecided_total[1h])) > 0`,
-		Summary: "Nodes that applied the same log have different states.",
+		Summary: "Nodes that applied the same Raft log have diverged.",
 	},
 }, {
 	Name: "VersionsMixed", About: adminapi.KindCluster, Wait: 24 * time.Hour,
@@ -116,7 +116,7 @@ var clusterAlerts = []*Alert{{
 	Conditions: []*Condition{{Value: gauge("cluster_version_supported"), Base: gauge("cluster_version"), Test: AboveBase}},
 	Prometheus: Rule{
 		Expr:    `max(smppbridge_cluster_version_supported) > min(smppbridge_cluster_version)`,
-		Summary: "Nodes run different programs, or one that was upgraded does not answer.",
+		Summary: "Nodes run different versions, or an upgraded node is not responding.",
 	},
 }, {
 	Name: "ClusterCertificateExpires", About: adminapi.KindNode, Serious: true,
@@ -126,7 +126,7 @@ var clusterAlerts = []*Alert{{
 		Expr: `
 			min by (instance, node) (smppbridge_cluster_certificate_expiry_timestamp_seconds > 0) - time() < 14 * 86400
 			unless on (instance) smppbridge_cluster_certificate_expiry_timestamp_seconds - time() >= smppbridge_cluster_certificate_lifetime_seconds / 4`,
-		Summary: "The certificate between nodes of {{ or $labels.node $labels.instance }}, or its CA, {{ if gt $value 0.0 }}expires in {{ $value | humanizeDuration }}{{ else }}has expired{{ end }}.",
+		Summary: "The cluster certificate of {{ or $labels.node $labels.instance }}, or its CA, {{ if gt $value 0.0 }}expires in {{ $value | humanizeDuration }}{{ else }}has expired{{ end }}.",
 	},
 }, {
 	Name: "PolicyFileBlocked", About: adminapi.KindNode, Wait: 15 * time.Minute,
@@ -142,7 +142,7 @@ var clusterAlerts = []*Alert{{
 	Conditions: []*Condition{{Value: gauge("policy_trial_undone")}},
 	Prometheus: Rule{
 		Expr:    `max(smppbridge_policy_trial_undone) == 1`,
-		Summary: "A policy change failed its trial and was undone.",
+		Summary: "A policy change failed its canary rollout and was rolled back.",
 	},
 }, {
 	Name: "NodeDrained", About: adminapi.KindNode, Wait: 30 * time.Minute,
@@ -158,14 +158,14 @@ var clusterAlerts = []*Alert{{
 		Expr: `
 			smppbridge_cluster_commit_index - smppbridge_cluster_applied_index > 10000
 			or max by (member) (smppbridge_cluster_member_behind_entries and on (instance) smppbridge_cluster_leader == 1) > 10000`,
-		Summary: "Node {{ or $labels.node $labels.instance }}{{ $labels.member }} is {{ $value }} log entries behind.",
+		Summary: `Node {{ or $labels.node $labels.instance }}{{ $labels.member }} is {{ $value | printf "%.0f" }} Raft log entries behind.`,
 		Follows: "node disk",
 	},
 }, {
 	Name: "ProposalsUnknown", Wait: time.Minute,
 	Prometheus: Rule{
 		Expr:    `sum(increase(smppbridge_cluster_proposals_total{result="unknown"}[5m])) > 0`,
-		Summary: "The outcome of {{ $value | humanize }} proposals stayed unknown to their node for a while.",
+		Summary: `{{ $value | printf "%.0f" }} Raft writes timed out and were retried.`,
 		Follows: "disk cluster",
 	},
 }}

@@ -12,14 +12,14 @@ var diskAlerts = []*Alert{{
 	Section: "state-file-slow",
 	Prometheus: Rule{
 		Expr:    `rate(smppbridge_store_apply_seconds_sum[5m]) / rate(smppbridge_store_apply_seconds_count[5m]) > 0.1`,
-		Summary: "A transaction of the state file takes {{ $value | humanizeDuration }} on {{ or $labels.node $labels.instance }}.",
+		Summary: "A state file transaction takes {{ $value | humanizeDuration }} on {{ or $labels.node $labels.instance }}.",
 	},
 }, {
 	Name: "DiskSlow", About: adminapi.KindNode, Wait: 30 * time.Second,
 	Conditions: []*Condition{{Value: gauge("cluster_sync_seconds"), Limit: 0.1}},
 	Prometheus: Rule{
 		Expr:    `smppbridge_cluster_sync_seconds > 0.1`,
-		Summary: "A sync takes {{ $value | humanizeDuration }} on {{ or $labels.node $labels.instance }}.",
+		Summary: "An fsync takes {{ $value | humanizeDuration }} on {{ or $labels.node $labels.instance }}.",
 	},
 }, {
 	Name: "LeaderTooSlow", About: adminapi.KindNode, Serious: true,
@@ -34,7 +34,7 @@ var diskAlerts = []*Alert{{
 	Name: "StateFileLarge", Wait: 10 * time.Minute,
 	Prometheus: Rule{
 		Expr:    `smppbridge_store_file_bytes > 32 * 1024 * 1024 * 1024`,
-		Summary: "The state file of {{ or $labels.node $labels.instance }} has {{ $value | humanize1024 }}B.",
+		Summary: "The state file of {{ or $labels.node $labels.instance }} has grown to {{ $value | humanize1024 }}B.",
 	},
 }, {
 	Name: "DiskNearlyFull", About: adminapi.KindNode, Serious: true, Wait: 5 * time.Minute,
@@ -70,7 +70,7 @@ var diskAlerts = []*Alert{{
 	Conditions: []*Condition{{Value: gauge("notify_failing")}},
 	Prometheus: Rule{
 		Expr:    `smppbridge_notify_failing == 1`,
-		Summary: "Node {{ or $labels.node $labels.instance }} cannot post to the chat group.",
+		Summary: "Node {{ or $labels.node $labels.instance }} cannot send notifications to the chat group.",
 	},
 }, {
 	Name: "LogDiskNearlyFull", About: adminapi.KindNode, Wait: 5 * time.Minute,
@@ -85,7 +85,7 @@ var diskAlerts = []*Alert{{
 	Name: "MessageLogDrops", Wait: 2 * time.Minute,
 	Prometheus: Rule{
 		Expr:    `sum by (instance, node) (rate(smppbridge_messagelog_dropped_total[5m])) > 0`,
-		Summary: "Node {{ or $labels.node $labels.instance }} loses lines of the message log.",
+		Summary: "Node {{ or $labels.node $labels.instance }} is dropping message log lines.",
 		Follows: "disk",
 	},
 }}

@@ -30,7 +30,7 @@ var journalAlerts = []*Alert{{
 	Name: "JournalsDiffer", Wait: 30 * time.Minute,
 	Prometheus: Rule{
 		Expr:    `smppbridge_journal_differing_files > 0`,
-		Summary: "The journal of {{ or $labels.node $labels.instance }} counts {{ $value }} days differently from another member.",
+		Summary: `The journal of {{ or $labels.node $labels.instance }} differs from another member's in the counts of {{ $value | printf "%.0f" }} days.`,
 	},
 }, {
 	Name: "JournalImportStuck", About: adminapi.KindNode, Wait: 15 * time.Minute,

@@ -30,8 +30,8 @@ var keptAlerts = []*Alert{{
 			  and max by (account) (max_over_time(smppbridge_bridge_kept_texts_loss_timestamp_seconds[1d])) > time() - 86400,
 			  "texts", "lost", "", "")`,
 		Summary: `
-			{{ $labels.account }} has kept texts that are not sent.
-			{{ if $labels.texts }}At least {{ $value }} are lost.{{ else }}The first is lost at {{ $value | humanizeTimestamp }}.{{ end }}`,
+			{{ $labels.account }} has kept (unmatched) messages that have not been sent.
+			{{ if $labels.texts }}At least {{ $value | printf "%.0f" }} have expired.{{ else }}The first expires at {{ $value | humanizeTimestamp }}.{{ end }}`,
 	},
 }, {
 	Name: "TextsUnsent", About: adminapi.KindAccount, Serious: true, Wait: 2 * time.Minute,
@@ -51,8 +51,8 @@ var keptAlerts = []*Alert{{
 			  and max by (account) (max_over_time(smppbridge_bridge_kept_texts_loss_timestamp_seconds{tried="no"}[1d])) > time() - 86400,
 			  "texts", "lost", "", "")`,
 		Summary: `
-			{{ $value }} kept texts of {{ $labels.account }}
-			{{ if $labels.texts }}have expired unsent.{{ else }}wait, and nobody has sent them.{{ end }}`,
+			{{ $value | printf "%.0f" }} kept messages from {{ $labels.account }}
+			{{ if $labels.texts }}have expired unsent.{{ else }}are still waiting to be resent.{{ end }}`,
 	},
 }}
 

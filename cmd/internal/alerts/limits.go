@@ -20,7 +20,7 @@ var limitAlerts = []*Alert{{
 	Prometheus: Rule{
 		Note:    "The pause may have been forgotten.",
 		Expr:    `max(smppbridge_bridge_brakes) > 0 and on () max(smppbridge_bridge_braked_messages) > 0`,
-		Summary: "Messages wait because an account, a template, a route or all sending has been paused for an hour.",
+		Summary: "Messages are queued because an account, a template, a route or all sending has been paused for an hour.",
 	},
 }, {
 	Name: "NumbersAmbiguous", About: adminapi.KindAccount, Serious: true,
@@ -29,7 +29,7 @@ var limitAlerts = []*Alert{{
 	Conditions: []*Condition{{Value: gauge("bridge_ton_ambiguous"), Over: numbersClear}},
 	Prometheus: Rule{
 		Expr:    `max by (account) (smppbridge_bridge_ton_ambiguous) > 0`,
-		Summary: "Numbers with TON 1 of {{ $labels.account }} may be in China or in North America. Set its ton_1.",
+		Summary: "Numbers that {{ $labels.account }} submits with TON 1 may be Chinese or North American. Set ton_1 on the account.",
 	},
 }, {
 	Name: "Pumping", About: adminapi.KindAccount, Serious: true, Keep: 5 * time.Minute,
@@ -47,7 +47,7 @@ var limitAlerts = []*Alert{{
 	Conditions: []*Condition{{Label: "cap", Value: increase("bridge_caps_refused_total", 5), Over: capHasRoom, Quiet: "CapReached.quiet"}},
 	Prometheus: Rule{
 		Expr:    `sum by (cap) (increase(smppbridge_bridge_caps_refused_total[5m])) > 0`,
-		Summary: "{{ $value | humanize }} messages were refused by the cap {{ $labels.cap }}.",
+		Summary: `{{ $value | printf "%.0f" }} messages were refused by the volume cap {{ $labels.cap }}.`,
 	},
 }, {
 	Name: "BudgetNearlySpent", About: adminapi.KindAccount,

@@ -15,7 +15,7 @@ var listenerAlerts = []*Alert{{
 		Expr: `
 			min by (instance, node) (smppbridge_smpp_certificate_expiry_timestamp_seconds > 0) - time() < 14 * 86400
 			unless on (instance) smppbridge_smpp_certificate_expiry_timestamp_seconds - time() >= smppbridge_smpp_certificate_lifetime_seconds / 4`,
-		Summary: "The certificate of SMPP over TLS on {{ or $labels.node $labels.instance }} {{ if gt $value 0.0 }}expires in {{ $value | humanizeDuration }}{{ else }}has expired{{ end }}.",
+		Summary: "The SMPP TLS certificate on {{ or $labels.node $labels.instance }} {{ if gt $value 0.0 }}expires in {{ $value | humanizeDuration }}{{ else }}has expired{{ end }}.",
 	},
 }, {
 	Name: "AdminOpen", About: adminapi.KindNode,
@@ -58,13 +58,13 @@ var listenerAlerts = []*Alert{{
 	Name: "ConnectionsRefused", Wait: 5 * time.Minute,
 	Prometheus: Rule{
 		Expr:    `sum by (reason) (rate(smppbridge_smpp_refused_connections_total[5m])) > 0.1`,
-		Summary: "Connections are closed because there are too many ({{ $labels.reason }}).",
+		Summary: "Connections are being closed because a connection limit is reached ({{ $labels.reason }}).",
 	},
 }, {
 	Name: "SessionsCut", Wait: 10 * time.Minute,
 	Prometheus: Rule{
 		Expr:    `sum by (reason) (rate(smppbridge_smpp_session_ends_total{reason=~"slow_reader|enquire_link_timeout|protocol_error|buffer_limit"}[10m])) > 0.1`,
-		Summary: "The node closes sessions ({{ $labels.reason }}).",
+		Summary: "The node is closing sessions ({{ $labels.reason }}).",
 	},
 }, {
 	Name: "HTTPConnectionsDropped", Wait: 5 * time.Minute,
@@ -82,7 +82,7 @@ var listenerAlerts = []*Alert{{
 	Name: "HTTPSlow", Wait: 5 * time.Minute,
 	Prometheus: Rule{
 		Expr:    `histogram_quantile(0.99, sum by (le) (rate(smppbridge_api_request_seconds_bucket[5m]))) > 2.5`,
-		Summary: "One request in a hundred to the HTTP API takes more than {{ $value | humanizeDuration }}.",
+		Summary: "The p99 latency of the HTTP API is {{ $value | humanizeDuration }}.",
 		Follows: "cluster",
 	},
 }, {

@@ -23,7 +23,7 @@ var messageAlerts = []*Alert{{
 	Prometheus: Rule{
 		Note:    "A one-time code lives for five minutes.",
 		Expr:    `max(smppbridge_bridge_queue_oldest_seconds) > 60 or max(smppbridge_bridge_paused_oldest_seconds) > 60`,
-		Summary: "The oldest message that should have been sent waits for {{ $value | humanizeDuration }}.",
+		Summary: "The oldest message that is due has been queued for {{ $value | humanizeDuration }}.",
 		Follows: "api account template cluster",
 	},
 }, {
@@ -65,7 +65,7 @@ var messageAlerts = []*Alert{{
 			or max by (account) (smppbridge_bridge_recent_failures{kind="row_phones"}) >= 5
 			or max by (account) (ALERTS{alertname="SmppbridgeMessagesFail",alertstate="firing"})
 			  and on (account) smppbridge:open_failure{kind=~"new_message|phone|lost"}`,
-		Summary: "Many messages of {{ $labels.account }} fail.",
+		Summary: "Many messages from {{ $labels.account }} are failing.",
 		Follows: "api",
 	},
 }, {
@@ -80,7 +80,7 @@ var messageAlerts = []*Alert{{
 		Expr: `
 			(sum by (account) (increase(smppbridge_bridge_results_total{state="unknown"}[5m])) >= 3)
 			/ sum by (account) (increase(smppbridge_bridge_results_total[5m])) > 0.05`,
-		Summary: "{{ $value | humanizePercentage }} of the messages of {{ $labels.account }} end as UNKNOWN.",
+		Summary: "{{ $value | humanizePercentage }} of messages from {{ $labels.account }} have the final state UNKNOWN.",
 		Follows: "api",
 	},
 }}

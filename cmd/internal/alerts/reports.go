@@ -21,7 +21,7 @@ var reportAlerts = []*Alert{{
 			max(smppbridge_bridge_unreported_phones) >= 10
 			or sum(rate(smppbridge_bridge_outcomes_total{outcome="accepted"}[15m]) unless on (instance) smppbridge_bridge_unreported_phones) > 0.1
 			and on () sum(rate(smppbridge_bridge_reports_total[15m])) == 0`,
-		Summary: "Messages are sent and no delivery report comes back.",
+		Summary: "Messages are being sent, but no delivery reports are arriving.",
 		Follows: "api cluster",
 	},
 }, {
@@ -36,21 +36,21 @@ var reportAlerts = []*Alert{{
 		Expr: `
 			(sum(smppbridge_bridge_called_phones{report="missing"}) >= 10) / sum(smppbridge_bridge_called_phones) > 0.5
 			unless on () ALERTS{alertname="SmppbridgeNoReports"}`,
-		Summary: "{{ $value | humanizePercentage }} of the phones that were sent to 15 to 45 minutes ago have no delivery report.",
+		Summary: "{{ $value | humanizePercentage }} of messages sent 15 to 45 minutes ago have no delivery report.",
 		Follows: "api cluster",
 	},
 }, {
 	Name: "CallbackSlow", Wait: 5 * time.Minute,
 	Prometheus: Rule{
 		Expr:    `histogram_quantile(0.99, sum by (instance, node, le) (rate(smppbridge_aliyun_callback_seconds_bucket[5m]))) > 0.5`,
-		Summary: "{{ or $labels.node $labels.instance }} needs more than 500 ms to answer pushes. Alibaba Cloud waits 700 ms.",
+		Summary: "{{ or $labels.node $labels.instance }} takes more than 500 ms to respond to report callbacks. Alibaba Cloud times out after 700 ms.",
 	},
 }, {
 	Name: "PushesNotCommitted", About: adminapi.KindNode, Wait: 5 * time.Minute,
 	Conditions: []*Condition{{Value: gauge("spool_pushes")}},
 	Prometheus: Rule{
 		Expr:    `smppbridge_spool_pushes > 0`,
-		Summary: "{{ $value }} pushes wait on the disk of {{ or $labels.node $labels.instance }}.",
+		Summary: `{{ $value | printf "%.0f" }} report callbacks are spooled on the disk of {{ or $labels.node $labels.instance }}.`,
 		Follows: "disk cluster",
 	},
 }, {
@@ -59,7 +59,7 @@ var reportAlerts = []*Alert{{
 	Conditions: []*Condition{{Value: gauge("bridge_unmatched_reports"), AtLeast: 20}},
 	Prometheus: Rule{
 		Expr:    `max(smppbridge_bridge_unmatched_reports) >= 20`,
-		Summary: "{{ $value }} delivery reports match no message. Another program may be losing them.",
+		Summary: `{{ $value | printf "%.0f" }} delivery reports match no message. Another application may be missing them.`,
 	},
 }, {
 	Name: "CallbackRefused", About: adminapi.KindCluster,
@@ -67,7 +67,7 @@ var reportAlerts = []*Alert{{
 	Conditions: []*Condition{{Value: increase("aliyun_reports_total", 15, with("result", "forbidden|malformed"))}},
 	Prometheus: Rule{
 		Expr:    `sum(increase(smppbridge_aliyun_reports_total{result=~"forbidden|malformed"}[15m])) > 0`,
-		Summary: "{{ $value | humanize }} requests at the callback listener were not Alibaba Cloud's, or its secret is wrong there.",
+		Summary: `{{ $value | printf "%.0f" }} requests to the callback listener did not come from Alibaba Cloud, or Alibaba Cloud has the wrong secret.`,
 	},
 }, {
 	Name: "ReceiptsWait", About: adminapi.KindAccount, Wait: 10 * time.Minute,
@@ -75,7 +75,7 @@ var reportAlerts = []*Alert{{
 	Conditions: []*Condition{{Limit: 6 * 3600}},
 	Prometheus: Rule{
 		Expr:    `max(smppbridge_bridge_outbox_oldest_seconds) > 6 * 3600`,
-		Summary: "A receipt waits for its ESME for {{ $value | humanizeDuration }}.",
+		Summary: "A delivery receipt has been queued for its ESME for {{ $value | humanizeDuration }}.",
 	},
 }, {
 	Name: "WebhookEventsWait", About: adminapi.KindAccount, Wait: 5 * time.Minute,
@@ -84,7 +84,7 @@ var reportAlerts = []*Alert{{
 	Conditions: []*Condition{{Value: gauge("webhook_oldest_seconds"), Limit: 600, Explained: true}},
 	Prometheus: Rule{
 		Expr:    `min by (account) (smppbridge_webhook_oldest_seconds) > 600`,
-		Summary: "An event has waited for the webhook of {{ $labels.account }} for {{ $value | humanizeDuration }}.",
+		Summary: "A webhook event for {{ $labels.account }} has been queued for {{ $value | humanizeDuration }}.",
 		Follows: "cluster",
 	},
 }, {
@@ -93,7 +93,7 @@ var reportAlerts = []*Alert{{
 	Conditions: []*Condition{{Value: gauge("webhook_key_missing")}},
 	Prometheus: Rule{
 		Expr:    `max by (account) (smppbridge_webhook_key_missing) > 0`,
-		Summary: "Events of {{ $labels.account }} wait, because the account has no key to sign them.",
+		Summary: "Webhook events for {{ $labels.account }} are queued, because the account has no signing key.",
 	},
 }, {
 	Name: "ReceiptsRefused", About: adminapi.KindCluster, Wait: 15 * time.Minute,
@@ -103,7 +103,7 @@ var reportAlerts = []*Alert{{
 	}},
 	Prometheus: Rule{
 		Expr:    `sum(rate(smppbridge_bridge_receipts_total{result=~"refused|expired"}[15m])) / sum(rate(smppbridge_bridge_receipts_total[15m])) > 0.05`,
-		Summary: "{{ $value | humanizePercentage }} of the receipts end undelivered.",
+		Summary: "{{ $value | humanizePercentage }} of delivery receipts never reach their ESME.",
 	},
 }, {
 	Name: "ReportsOnlyOnRequest", Wait: 15 * time.Minute,
@@ -113,7 +113,7 @@ var reportAlerts = []*Alert{{
 		Expr: `
 			sum(rate(smppbridge_bridge_polls_total{result="ended"}[30m]))
 			/ sum(rate(smppbridge_bridge_reports_total{result="applied"}[30m])) > 0.5`,
-		Summary: "{{ $value | humanizePercentage }} of the delivery reports come only by polling.",
+		Summary: "{{ $value | humanizePercentage }} of delivery reports arrive only through polling.",
 	},
 }, {
 	Name: "QueueFails", About: adminapi.KindCluster, Serious: true, Wait: 10 * time.Minute,
@@ -135,7 +135,7 @@ var reportAlerts = []*Alert{{
 		Expr: `
 			max by (account) (abs(smppbridge_bridge_reconcile_difference_messages{kind="all"}))
 			> on (account) max by (account) (smppbridge_bridge_reconcile_uncertain_segments) + 10`,
-		Summary: "{{ $labels.account }} counts {{ $value }} segments more or less than were sent here yesterday.",
+		Summary: `Yesterday's segment count at the provider account {{ $labels.account }} differs from the bridge's by {{ $value | printf "%.0f" }}.`,
 	},
 }, {
 	Name: "IncomingLost", About: adminapi.KindCluster,
@@ -151,7 +151,7 @@ var reportAlerts = []*Alert{{
 		Expr: `
 			sum(increase(smppbridge_bridge_incoming_total{result=~"nobody|bad"}[1h]))
 			+ sum(increase(smppbridge_bridge_incoming_deliveries_total{result=~"expired|refused"}[1h])) > 0`,
-		Summary: "{{ $value | humanize }} incoming messages had no owner, or their ESME did not accept them.",
+		Summary: `{{ $value | printf "%.0f" }} incoming (MO) messages matched no account, or their ESME did not accept them.`,
 	},
 }}
 

@@ -13,7 +13,7 @@ var routeAlerts = []*Alert{{
 		Expr: `
 			histogram_quantile(0.99, sum by (route, le) (rate(smppbridge_aliyun_call_seconds_bucket[5m]))) > 1
 			or histogram_quantile(0.99, sum by (route, le) (rate(smppbridge_tencent_call_seconds_bucket[5m]))) > 1`,
-		Summary: "One call in a hundred through {{ $labels.route }} takes more than {{ $value | humanizeDuration }}.",
+		Summary: "The p99 latency of API calls through {{ $labels.route }} is {{ $value | humanizeDuration }}.",
 		Follows: "api",
 	},
 }, {
@@ -72,7 +72,7 @@ var routeAlerts = []*Alert{{
 			    unless on (route) (increase(smppbridge_bridge_outcomes_total{outcome="accepted"}[15m]) > 0
 			      unless on (route) max_over_time(smppbridge:account_refusals[1d]) > 0))
 			unless on (route) max by (route) (smppbridge_bridge_route_refused) == 0`,
-		Summary: "The API refuses the account of {{ $labels.route }}: {{ $labels.code }}.",
+		Summary: "The provider rejects the account of route {{ $labels.route }}: {{ $labels.code }}.",
 		Cause:   "account",
 	},
 }, {
@@ -113,7 +113,7 @@ var routeAlerts = []*Alert{{
 	Conditions: []*Condition{{Value: gauge("bridge_uncertain_messages"), Limit: 100}},
 	Prometheus: Rule{
 		Expr:    `max(smppbridge_bridge_uncertain_messages) > 100`,
-		Summary: "The API calls of {{ $value }} messages have an unknown outcome.",
+		Summary: `The API calls of {{ $value | printf "%.0f" }} messages have an unknown outcome.`,
 		Follows: "api",
 	},
 }, {
@@ -123,6 +123,6 @@ var routeAlerts = []*Alert{{
 	Conditions: []*Condition{{Value: increase("bridge_out_id_missing_total", 60)}},
 	Prometheus: Rule{
 		Expr:    `sum(increase(smppbridge_bridge_out_id_missing_total[1h])) > 0`,
-		Summary: "Alibaba Cloud lists SMS without their OutIds, so uncertain messages end as UNKNOWN.",
+		Summary: "Alibaba Cloud lists messages without their OutIds, so uncertain messages get the final state UNKNOWN.",
 	},
 }}

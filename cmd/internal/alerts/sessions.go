@@ -21,7 +21,7 @@ var sessionAlerts = []*Alert{{
 			or sum by (account) (smppbridge_bridge_recent_failures{kind="new_address"}) >= 10
 			or max by (account) (ALERTS{alertname="SmppbridgeLoginsFail",alertstate="firing"})
 			  and on (account) smppbridge:open_failure{kind="login"}`,
-		Summary: "The client of {{ $labels.account }} cannot log in, or a stranger knows its system_id.",
+		Summary: "The client of {{ $labels.account }} cannot authenticate, or a third party knows its system_id.",
 	},
 }, {
 	Name: "AccountThrottled", About: adminapi.KindAccount, Wait: 15 * time.Minute,
@@ -67,7 +67,7 @@ var sessionAlerts = []*Alert{{
 	Name: "SessionsReplaced", Wait: 5 * time.Minute,
 	Prometheus: Rule{
 		Expr:    `sum(increase(smppbridge_bridge_sessions_replaced_total[15m])) > 20`,
-		Summary: "Sessions die and are replaced by new binds.",
+		Summary: "Sessions are dropping and being replaced by new binds.",
 	},
 }, {
 	Name: "AnswersLate", Wait: 10 * time.Minute,

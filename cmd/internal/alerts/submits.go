@@ -13,7 +13,7 @@ var submitAlerts = []*Alert{{
 	Prometheus: Rule{
 		Note:    "A slow submit_sm_resp makes ESMEs resubmit, which doubles messages.",
 		Expr:    `histogram_quantile(0.99, sum by (le) (rate(smppbridge_bridge_accept_seconds_bucket[5m]))) > 0.5`,
-		Summary: "One submit_sm in a hundred waits more than {{ $value | humanizeDuration }} for its answer.",
+		Summary: "The p99 latency of submit_sm is {{ $value | humanizeDuration }}.",
 		Follows: "cluster",
 	},
 }, {
@@ -41,14 +41,14 @@ var submitAlerts = []*Alert{{
 			or sum(smppbridge_bridge_recent_failures{kind="overload"}) >= 10
 			or max(sum by (account) (smppbridge_bridge_recent_failures{kind="window"}) >= 3
 			  and sum by (account) (smppbridge_bridge_distinct_failures{kind="overload"}) >= 3)`,
-		Summary: "Many submit_sm are refused because the bridge is full or cannot commit.",
+		Summary: "Many submit_sm requests are refused because the bridge is at capacity or cannot commit.",
 		Follows: "api disk cluster",
 	},
 }, {
 	Name: "SubmitsUnsettled",
 	Prometheus: Rule{
 		Expr:    `sum(increase(smppbridge_bridge_unsettled_total[15m])) > 0`,
-		Summary: "{{ $value | humanize }} submit_sm were left unanswered; their ESMEs may send these messages again.",
+		Summary: `{{ $value | printf "%.0f" }} submit_sm requests got no response; their ESMEs may resubmit them.`,
 	},
 }, {
 	Name: "TextsUnmatched", About: adminapi.KindAccount, Wait: 15 * time.Minute,
@@ -61,7 +61,7 @@ var submitAlerts = []*Alert{{
 		Expr: `
 			sum by (account) (rate(smppbridge_bridge_refused_texts_total[15m]))
 			/ sum by (account) (rate(smppbridge_bridge_submits_total[15m])) > 0.05`,
-		Summary: "{{ $value | humanizePercentage }} of the submits of {{ $labels.account }} match no template, or have wrong values for it.",
+		Summary: "{{ $value | humanizePercentage }} of submits from {{ $labels.account }} match no template, or have invalid variable values.",
 	},
 }, {
 	Name: "AccountRefused", About: adminapi.KindAccount, Serious: true, Wait: 2 * time.Minute, Keep: 5 * time.Minute,
@@ -110,7 +110,7 @@ var submitAlerts = []*Alert{{
 			unless sum by (account) (smppbridge_bridge_distinct_failures{kind="invalid"}) < 10
 			or max by (account) (ALERTS{alertname="SmppbridgeAccountRefused",alertstate="firing"})
 			  and on (account) smppbridge:open_failure{kind="new_submit"}`,
-		Summary: "Many messages of {{ $labels.account }} are refused.",
+		Summary: "Many messages from {{ $labels.account }} are being refused.",
 		Follows: "template",
 	},
 }}

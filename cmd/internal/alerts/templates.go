@@ -15,7 +15,7 @@ var templateAlerts = []*Alert{{
 	Conditions: []*Condition{{Value: gauge("journal_template_delivered_drop_ratio"), Limit: 0.15, Over: deliversAsUsual}},
 	Prometheus: Rule{
 		Expr:    `100 * max by (template) (smppbridge_journal_template_delivered_drop_ratio) > 15`,
-		Summary: "The delivered share of {{ $labels.template }} is {{ $value | humanize }} percentage points below its last seven days.",
+		Summary: `The delivery rate of {{ $labels.template }} is {{ $value | printf "%.0f" }} percentage points below that of the last seven days.`,
 		Follows: "template",
 	},
 }, {
@@ -45,7 +45,7 @@ var templateAlerts = []*Alert{{
 			  or increase(smppbridge_bridge_unroutable_total[5m])) > 0, "origin", "policy", "", "")`,
 		Summary: `
 			{{ if $labels.origin }}Accepted messages fail, because the policy lacks the template {{ $labels.template }} or a route for them.
-			{{- else }}Alibaba Cloud refuses the template {{ $labels.template }} or its signature.{{ end }}`,
+			{{- else }}Alibaba Cloud rejects the template {{ $labels.template }} or its signature.{{ end }}`,
 		Cause: "template",
 	},
 }, {
@@ -56,7 +56,7 @@ var templateAlerts = []*Alert{{
 	Conditions: []*Condition{{Value: gauge("bridge_catalog_unsendable"), Extent: byCount}},
 	Prometheus: Rule{
 		Expr:    `max by (kind) (smppbridge_bridge_catalog_unsendable) > 0`,
-		Summary: "{{ $value }} {{ $labels.kind }}(s) of the policy cannot be sent: no provider account has them approved. See smppctl template list.",
+		Summary: `{{ $value | printf "%.0f" }} {{ $labels.kind }}(s) in the policy cannot be used: they are not approved in any provider account. See smppctl template list.`,
 		Follows: "template",
 	},
 }, {
@@ -67,7 +67,7 @@ var templateAlerts = []*Alert{{
 	Conditions: []*Condition{{Value: gauge("bridge_catalog_variable_mismatches"), Extent: byCount}},
 	Prometheus: Rule{
 		Expr:    `max by (account) (smppbridge_bridge_catalog_variable_mismatches) > 0`,
-		Summary: "{{ $value }} templates have other variables in the provider account {{ $labels.account }} than in the policy.",
+		Summary: `{{ $value | printf "%.0f" }} templates have different variables in the provider account {{ $labels.account }} than in the policy.`,
 	},
 }, {
 	Name: "SignatureUnregistered", About: adminapi.KindCluster,
@@ -76,7 +76,7 @@ var templateAlerts = []*Alert{{
 	Conditions: []*Condition{{Value: gauge("bridge_catalog_registrations", with("state", "not_submitted|refused|lapsed"))}},
 	Prometheus: Rule{
 		Expr:    `max by (account, carrier) (smppbridge_bridge_catalog_registrations{state=~"not_submitted|refused|lapsed"}) > 0`,
-		Summary: "A signature of the Alibaba Cloud account {{ $labels.account }} is not registered at the carrier {{ $labels.carrier }}.",
+		Summary: "A signature of the Alibaba Cloud account {{ $labels.account }} is not registered with the carrier {{ $labels.carrier }}.",
 	},
 }, {
 	Name: "UpstreamUnbound", About: adminapi.KindRoute, Serious: true, Wait: time.Minute,
@@ -84,7 +84,7 @@ var templateAlerts = []*Alert{{
 	Conditions: []*Condition{{Value: gauge("upstream_bound"), Test: Below, Limit: 1}},
 	Prometheus: Rule{
 		Expr:    `max by (route) (smppbridge_upstream_bound) == 0`,
-		Summary: "No node is bound to the message centre of {{ $labels.route }}.",
+		Summary: "No node is bound to the upstream SMSC of {{ $labels.route }}.",
 		Cause:   "api", Follows: "cluster",
 	},
 }}

@@ -25,32 +25,32 @@
 'Change an account''s password without an outage': '更换账号密码，业务不中断'
 'Remove an account': '删除账号'
 'Change the limits and other settings of an account': '修改账号的限额和其他设置'
-'Add an account to the policy in force, and print its random password once. With --password, the account gets the password that its client already has.': |-
+'Add an account to the active policy, and print its random password once. With --password, the account gets the password that its client already has.': |-
   在当前策略中添加账号并生成随机密码，密码仅显示一次。
   加 --password 可沿用客户端现有的密码。
-'For SMPP, the command asks whether the account sends only to the mainland. If so, it writes "ton_1: national", so that mainland numbers with TON 1 and without 86 are accepted. With --yes, the answer is yes unless a template of the account goes abroad. On a terminal, the command also asks for the signature if there are several.': |-
+'For SMPP, the command asks whether the account sends only to the mainland. If so, it writes "ton_1: national", so that mainland numbers with TON 1 and without 86 are accepted. With --yes, the answer is yes unless the account has an international template. On a terminal, the command also asks for the signature if there are several.': |-
   添加 SMPP 账号时，会询问是否只发往中国内地。如果是，就写入 ton_1: national，
   这样 TON 为 1 但不带 86 的内地号码也能受理。加 --yes 时，只要该账号没有
   发往境外的模板，就按“是”处理。如有多个签名，在终端上还会询问用哪一个。
 'A CMPP account needs the role admin. It gets a random secret, or with --secret the client''s old one.': '添加 CMPP 账号需要 admin 角色。密钥随机生成，加 --secret 可沿用客户端原有的。'
 'the alphabet of data_coding 0: gsm (default), ascii, latin1, utf8 or gbk': 'data_coding 0 的字符集：gsm（默认）、ascii、latin1、utf8 或 gbk'
-'the version of a CMPP client that names a wrong one: 2 or 3': 'CMPP 客户端上报的版本有误时，指定实际版本：2 或 3'
+'the version of a CMPP client that reports the wrong one: 2 or 3': 'CMPP 客户端上报的版本有误时，指定实际版本：2 或 3'
 'check and show the difference, but change nothing': '只检查并显示差异，不做改动'
 'the client''s addresses or networks (default: any)': '客户端的地址或网段（默认：不限）'
 'answer the question: --mainland or --mainland=false': '是否只发往中国内地：--mainland 或 --mainland=false'
 'read the client''s existing password from standard input': '从标准输入读取客户端现有的密码'
 'smpp (the HTTP API works too), http or cmpp': 'smpp（同时可用 HTTP 接口）、http 或 cmpp'
 'allow N messages per day (default: no limit)': '每天最多 N 条（默认：不限）'
-'allow N messages per second (default: no limit)': '每秒最多 N 条（默认：不限）'
+'limit throughput to N messages per second (default: no limit)': '每秒最多 N 条（默认：不限）'
 'reason for the change, shown in the history': '变更原因，显示在历史记录中'
 'read the secret of a CMPP account from standard input': '从标准输入读取 CMPP 账号的密钥'
-'the signature for texts without one, or none (default: the one that the other accounts use)': '内容不带签名时所用的签名，none 表示不设（默认：与其他账号相同）'
+'the signature for messages without one, or none (default: the one that the other accounts use)': '内容不带签名时所用的签名，none 表示不设（默认：与其他账号相同）'
 'the TemplateCodes that the account may use (default: all)': '该账号可用的模板编号（默认：全部）'
 'ask no question': '不再询问'
 'List all accounts, or explain one: why it is throttled, and what its client does wrong. The figures cover the whole cluster. You can send the command to any node.': |-
   列出全部账号，或分析某个账号：为什么被限流，客户端哪里有问题。
   数据涵盖整个集群，可对任意节点执行。
-'STATE "paused", "dry_run", or the reasons that refuse submits at the moment. On a terminal, also the worst of the account''s problems, as in "smppctl problems". Otherwise it is "ok". RATE the allowed messages per second QUOTA today''s accepted messages, and the daily quota WINDOW the messages without a final state, and their limit OUTBOX the receipts and incoming messages that wait for the client REFUSED the refused submits of the last 24 hours. A terminal omits those that are intended, or that the client should retry. A pipe, or a node without a journal, counts all since each node''s start. PROBLEM the most frequent reason of refused submits, refused binds, failed deliver_sm and failed webhooks': |2-
+'STATE "paused", "dry_run", or the reasons that refuse submits at the moment. On a terminal, also the worst of the account''s problems, as in "smppctl problems". Otherwise it is "ok". RATE the throughput limit (TPS) QUOTA today''s accepted messages, and the daily quota WINDOW the messages without a final state, and their limit OUTBOX the delivery receipts and incoming (MO) messages queued for the client REFUSED the refused submits of the last 24 hours. A terminal omits those that are intended, or that the client should retry. A pipe, or a node without a journal, counts all since each node''s start. PROBLEM the most frequent reason of refused submits, refused binds, failed deliver_sm and failed webhooks': |2-
     状态      已暂停、dry_run，或当前拒绝提交的原因。终端上还会显示该账号
               最严重的问题（同 smppctl problems）。都没有则为正常。
     速率      每秒允许的条数
@@ -60,44 +60,44 @@
     被拒绝    最近 24 小时被拒绝的提交。终端上不计有意拦截的和客户端应重试的。
               输出到管道或节点未保存短信记录时全部计入，但只从各节点启动时算起。
     问题      提交被拒、绑定被拒、deliver_sm 失败和 webhook 失败中最常见的原因
-'Make a new password and print it once. The old one works until you repeat the command with --finish. "smppctl accounts SYSTEM_ID" names the sessions that still use it, and its last use. --finish asks if there are such sessions, or if a client has used it in the last ten minutes.': |-
+'Generate a new password and print it once. The old one works until you rerun the command with --finish. "smppctl accounts SYSTEM_ID" lists the sessions that still use it, and its last use. --finish asks if there are such sessions, or if a client has used it in the last ten minutes.': |-
   生成新密码，仅显示一次。旧密码继续有效，直到加 --finish 再次执行本命令。
   smppctl accounts SYSTEM_ID 会列出仍在使用旧密码的会话，以及最后一次使用的情况。
   如果还有这类会话，或十分钟内有客户端用过旧密码，--finish 会先请您确认。
 'replace a new password that was lost; the old one keeps working': '新密码丢失时重新生成；旧密码继续有效'
-'end the old password': '停用旧密码'
-'read the new password from standard input, instead of making one': '从标准输入读取新密码，而不是随机生成'
-'Remove an account from the policy in force, after a question. Its sessions end, and its own caps and dialects go with it. Its records, keys, pauses and opt-outs stay under its name. "smppctl policy rollback" brings it back.': |-
+'revoke the old password': '停用旧密码'
+'read the new password from standard input, instead of generating one': '从标准输入读取新密码，而不是随机生成'
+'Remove an account from the active policy, after confirmation. Its sessions are closed, and its own caps and dialects are removed. Its records, keys, pauses and opt-outs stay under its name. "smppctl policy rollback" restores it.': |-
   确认后从当前策略中删除账号。其会话随即断开，专属的总量限制和兼容接口一并删除。
   短信记录、密钥、暂停和退订名单仍保留在该账号名下。
   可用 smppctl policy rollback 恢复。
-'remove the account even if its waiting messages end undelivered': '即使等待中的短信因此无法送达，也删除账号'
-'Change keys of an account in the policy in force. The other lines of the policy stay as they are.': '修改当前策略中某个账号的配置项，策略的其他行保持不变。'
-'KEY is a key of an account, such as rate, daily_quota, budget.month, bind.from, default_alphabet, templates or webhook. The flags of "account add" work as short names: quota, from, template, sign and alphabet. Commas separate the entries of a list, and the new list replaces the old one. An empty value restores the default. For system_id, password hashes and default_msg_ids, edit the policy.': |-
+'remove the account even if its queued messages will not be delivered': '即使等待中的短信因此无法送达，也删除账号'
+'Change the settings of an account in the active policy. The other lines of the policy stay as they are.': '修改当前策略中某个账号的配置项，策略的其他行保持不变。'
+'KEY is an account setting, such as rate, daily_quota, budget.month, bind.from, default_alphabet, templates or webhook. The flags of "account add" work as short names: quota, from, template, sign and alphabet. Commas separate the entries of a list, and the new list replaces the old one. An empty value restores the default. For system_id, password hashes and default_msg_ids, edit the policy.': |-
   KEY 是账号的配置项，例如 rate、daily_quota、budget.month、bind.from、
   default_alphabet、templates 或 webhook。也可用 account add 的选项名作简写：
   quota、from、template、sign、alphabet。列表用逗号分隔，新列表整体替换旧列表。
   值留空即恢复默认。system_id、密码哈希和 default_msg_ids 须直接编辑策略。
-'apply the change even if waiting messages end undelivered': '即使等待中的短信因此无法送达，也执行变更'
+'apply the change even if queued messages will not be delivered': '即使等待中的短信因此无法送达，也执行变更'
 
 # bill
 'Show the messages, segments and cost of each account in one month (UTC+8). A message belongs to the month in which it was accepted. --by splits the row of each account.': |-
   显示各账号某个月（UTC+8）的短信数、拆分条数和费用。
   短信按受理时间计入月份。--by 可将各账号的数据进一步细分。
-'SEGMENTS counts the SMS segments that a provider has accepted. COST uses the "cost" of each class in the policy that was in force when the message was accepted.': |-
+'SEGMENTS counts the SMS segments that a provider has accepted. COST uses the "cost" of each class in the policy that was active when the message was accepted.': |-
   拆分条数（SEGMENTS）只统计服务商已接受的短信。
   费用（COST）按受理时生效的策略中各类别的 cost 计算。
 'Alibaba Cloud''s China site does not charge for a mainland message that it reports as undelivered. FREE_SEGMENTS counts these segments. FREE_COST is their price, which COST does not include.': |-
   阿里云中国站对回执为未送达的内地短信不收费。这部分计入不计费条数
   （FREE_SEGMENTS）和不计费金额（FREE_COST），不含在费用中。
 'only this system_id': '只看该 system_id'
-'columns to group by: account, template, sign, class, route, carrier, within (seconds to the phone), state, err, code, reason, minute, hour, day, month': '分组的列：account、template、sign、class、route、carrier、within（送达秒数）、state、err、code、reason、minute、hour、day、month'
+'columns to group by: account, template, sign, class, route, carrier, within (delivery latency in seconds), state, err, code, reason, minute, hour, day, month': '分组的列：account、template、sign、class、route、carrier、within（送达秒数）、state、err、code、reason、minute、hour、day、month'
 'table, csv (for spreadsheets) or jsonl (for programs)': 'table、csv（供电子表格使用）或 jsonl（供程序使用）'
 'short for --format jsonl': '--format jsonl 的简写'
 '"this", "last", or a month such as 2026-01': 'this（本月）、last（上月），或 2026-01 这样的月份'
 
 # doctor
-'Check configuration, clock, ports, certificates, keys, DNS, endpoints, disk and file limit. Compare the policy file with the policy in force, and the templates with their approved texts. Each problem comes with advice. The node may be running or not. Only --send sends an SMS.': |-
+'Check configuration, clock, ports, certificates, keys, DNS, endpoints, disk and file limit. Compare the policy file with the active policy, and the templates with their approved texts. Each problem comes with advice. The node may be running or not. Only --send sends an SMS.': |-
   检查配置、时钟、端口、证书、密钥、DNS、服务地址、磁盘和文件数上限，
   并核对策略文件与当前策略、模板与审核通过的内容是否一致。
   每个问题都附有处理建议。节点是否在运行均可。只有 --send 会发短信。
@@ -111,14 +111,14 @@
   三条真实短信，约需两分钟，最后报告第一条是否送达。这条短信失败或有假设不成立时，
   退出码为 1。过程写入 doctor-transcript.jsonl，不含隐私数据，也不上传任何内容。
 'the same as FILE, as in "smppbridged run"': '同 FILE，写法与 smppbridged run 一致'
-'with --send: name the message and the cost, but send nothing': '配合 --send：只显示短信和费用，不发送'
+'with --send: show the message and the cost, but send nothing': '配合 --send：只显示短信和费用，不发送'
 'print the findings as JSON': '以 JSON 输出检查结果'
 'skip DNS and all requests to providers': '跳过 DNS 和所有发往服务商的请求'
 'with --send: the values of the template''s variables, such as {"code":"123456"}': '配合 --send：模板变量的取值，例如 {"code":"123456"}'
 'with --send: the route (default: the first to Alibaba Cloud)': '配合 --send：通道（默认：第一个阿里云通道）'
-'try the bridge''s assumptions about Alibaba Cloud, with at most three real SMS to this phone': '向该手机号最多发送三条真实短信，验证网关对阿里云的假设'
+'try the bridge''s assumptions about Alibaba Cloud, with at most three real SMS to this number': '向该手机号最多发送三条真实短信，验证网关对阿里云的假设'
 'with --send: the signature (default: the first account''s)': '配合 --send：签名（默认：第一个账号的签名）'
-'with --send: the template''s code (default: a notice of the policy)': '配合 --send：模板编号（默认：策略中的一个通知模板）'
+'with --send: the template''s code (default: a notification template in the policy)': '配合 --send：模板编号（默认：策略中的一个通知模板）'
 'time limit of each network request': '每个网络请求的超时时间'
 'with --send: ask no questions': '配合 --send：不再询问'
 
@@ -137,25 +137,25 @@
 'only messages of this system_id': '仅限该 system_id 的短信'
 'only messages accepted before this time': '仅限此时间之前受理的短信'
 'only messages of this class': '仅限该类别的短信'
-'only messages that ended with this code of the provider or carrier': '仅限以该服务商或运营商返回码结束的短信'
-'only messages with this err in their receipt': '仅限回执中带有该错误码（err）的短信'
-'print messages as they end, until Ctrl-C or --limit': '持续输出刚结束的短信，直到按 Ctrl-C 或达到 --limit'
+'only messages with this final code from the provider or carrier': '仅限以该服务商或运营商返回码结束的短信'
+'only messages with this error code (err) in their delivery receipt': '仅限回执中带有该错误码（err）的短信'
+'print messages as they reach a final state, until Ctrl-C or --limit': '持续输出刚结束的短信，直到按 Ctrl-C 或达到 --limit'
 'only messages with this message_id, BizId, OutId or RequestId': '按 message_id、BizId、OutId 或 RequestId 查找'
 'maximum number of messages; 0 means all (default: 100 in a table, otherwise all)': '最多输出的条数，0 表示全部（默认：表格 100 条，其他格式全部）'
-'only messages to this number, whole or masked (138****8000); "-" reads standard input': '按完整或脱敏的号码（138****8000）查找；- 表示从标准输入读取'
+'only messages to this number, full or masked (138****8000); "-" reads standard input': '按完整或脱敏的号码（138****8000）查找；- 表示从标准输入读取'
 'with --refused: only submits refused for this reason, such as rate or no_template': '配合 --refused：只看该拒绝原因，例如 rate 或 no_template'
-'only messages with a receipt in this state: waiting, delivered, refused or expired': '按回执状态筛选：waiting、delivered、refused 或 expired'
+'only messages with a delivery receipt in this state: waiting, delivered, refused or expired': '按回执状态筛选：waiting、delivered、refused 或 expired'
 'only messages with this ref of an HTTP request, such as an order number; searches all days': '按 HTTP 请求的 ref（例如订单号）查找，不限日期'
 'list the refused submits of the last 7 days instead of accepted messages': '改为列出最近 7 天被拒绝的提交'
 'only messages that used this route': '仅限用过该通道的短信'
-'only messages to the phone of the message with this message_id': '仅限与该 message_id 发往同一号码的短信'
+'only messages to the recipient of the message with this message_id': '仅限与该 message_id 发往同一号码的短信'
 'only messages with this SignName': '仅限使用该签名的短信'
 'only messages accepted at this time or later (default: a period of 7 days)': '仅限此时间及之后受理的短信（默认：查 7 天）'
 'only delivered messages that took longer than this duration, such as 30s': '仅限已送达且耗时超过该时长的短信，例如 30s'
 'only messages in this state: waiting, sent, delivered, failed, unknown, cancelled, or open (waiting or sent)': '按状态筛选：waiting、sent、delivered、failed、unknown、cancelled 或 open（即 waiting 或 sent）'
 'add the processing steps of each message': '同时显示每条短信的处理过程'
 'only messages with this TemplateCode': '仅限使用该模板编号的短信'
-'show whole phone numbers, and export stored texts; the node logs the request': '显示完整手机号，并导出已保存的内容；节点会记录此次请求'
+'show full phone numbers, and export stored texts; the node logs the request': '显示完整手机号，并导出已保存的内容；节点会记录此次请求'
 
 # init
 'Set up a node from an AccessKey of Alibaba Cloud. The command checks the key, fetches the approved signatures and templates, and writes the configuration, the policy and the secrets. It sends no SMS.': |-
@@ -181,27 +181,27 @@
 'get the files from "smppctl cluster add" on a member': '从集群成员上运行的 smppctl cluster add 获取文件'
 'file with the AccessKey, such as AccessKey.csv from Alibaba Cloud''s console; - for standard input': 'AccessKey 文件，例如阿里云控制台下载的 AccessKey.csv；- 表示标准输入'
 'address for SMPP clients (default 0.0.0.0:2775); with --dir, another port moves the console to the next free one': 'SMPP 监听地址（默认：0.0.0.0:2775）；配合 --dir 改用其他端口时，控制台顺延到下一个空闲端口'
-'the account sends only to the mainland (default: true unless a template goes abroad)': '账号只发往中国内地（默认：没有发往境外的模板时为 true）'
+'the account sends only to the mainland (default: true unless a template is international)': '账号只发往中国内地（默认：没有发往境外的模板时为 true）'
 'read the client''s existing password from standard input, after the other answers': '在其他回答之后，从标准输入读取客户端现有的密码'
 'use HTTP instead of HTTPS (only for the simulator)': '使用 HTTP 而不是 HTTPS（仅用于模拟器）'
 'price of one segment to the mainland, for bills and budgets (default: none)': '内地短信每个拆分条的单价，用于账单和预算（默认：不设）'
-'name of the SmsReport queue in Alibaba Cloud''s console, which no other program may read (default: none)': '阿里云控制台中 SmsReport 队列的名称，其他程序不得读取该队列（默认：不用）'
-'signature for texts that have none (default: the first that the carriers have registered)': '内容不带签名时所用的签名（默认：第一个已在运营商报备的）'
+'name of the SmsReport queue in Alibaba Cloud''s console, which no other application may read (default: none)': '阿里云控制台中 SmsReport 队列的名称，其他程序不得读取该队列（默认：不用）'
+'signature for messages that have none (default: the first that the carriers have registered)': '内容不带签名时所用的签名（默认：第一个已在运营商报备的）'
 'ask no questions': '不再询问'
 
 # kept
-'List or discard the kept texts that still wait': '查看或丢弃待处理的暂存短信'
-'List an account''s kept texts that still wait, by wording': '按措辞列出账号待处理的暂存短信'
-'Discard the kept texts of one wording': '丢弃某种措辞的暂存短信'
-'List the texts that keep_unmatched has kept and that still wait, by wording. Equal texts to one phone count once. To send those that have a template, use the console, or:': |-
+'List or discard the pending kept messages': '查看或丢弃待处理的暂存短信'
+'List an account''s pending kept messages, by wording': '按措辞列出账号待处理的暂存短信'
+'Discard the kept messages of one wording': '丢弃某种措辞的暂存短信'
+'List the unmatched messages that keep_unmatched holds for resending, by wording. Identical messages to one recipient count once. To send those that have a template, use the console, or:': |-
   按措辞列出 keep_unmatched 暂存的、仍待处理的短信。发往同一号码的相同内容只算一条。
   已有模板的短信可在控制台补发，也可以执行：
 'smppctl resend --account ACCOUNT --err 031 --since 30d --copies': '  smppctl resend --account 账号 --err 031 --since 30d --copies'
-'show the wordings, and each text with its whole phone number; needs the role admin': '显示措辞，以及每条短信的内容和完整号码；需要 admin 角色'
-'Discard the kept texts of one wording, so that they are never sent. WORDING is its id in "smppctl kept list". Texts that were kept after that list stay. The command needs the role admin, shows the wording, and asks for confirmation.': |-
+'show the wordings, and each message with its full phone number; needs the role admin': '显示措辞，以及每条短信的内容和完整号码；需要 admin 角色'
+'Discard the kept messages of one wording, so that they are never sent. WORDING is its id in "smppctl kept list". Messages kept after that listing are not affected. The command needs the role admin, shows the wording, and asks for confirmation.': |-
   丢弃某种措辞的暂存短信，丢弃后不会再发出。WORDING 是它在 smppctl kept list
   中的编号，列出之后才暂存的短信不受影响。需要 admin 角色；先显示措辞，确认后才丢弃。
-'why, for the audit log': '原因，写入操作记录'
+'reason, for the audit log': '原因，写入操作记录'
 
 # pause
 'Pause sending for an ESME account, a template or a route. The pause applies to all nodes and lasts until "smppctl resume". You can send the command to any node.': |-
@@ -216,7 +216,7 @@
 'A phone number prefix is paused for one account. Write its NAME like shop:+234 or shop:+86170. With --refuse, submits to the prefix get ESME_RSUBMITFAIL.': |-
   号段（prefix）按账号暂停，NAME 写作 shop:+234 或 shop:+86170。
   加 --refuse 时，发往该号段的提交会收到 ESME_RSUBMITFAIL。
-'"pause all" stops all sending. It exits with 1 if a node did not answer. It needs no majority, but a node refuses it until it has had one since its start: then ask another node. Without a majority, or below cluster version 8, the pause is not stored, and the command says so. A node that restarts then keeps the pause only if it reaches a paused node.': |-
+'"pause all" stops all sending. It exits with 1 if a node did not respond. It needs no quorum, but a node that has not had quorum since it started refuses it: use another node. Without quorum, or below cluster version 8, the pause is not stored, and the command says so. A node that restarts then keeps the pause only if it reaches a paused node.': |-
   pause all 暂停全部发送，有节点未响应时退出码为 1。它不要求多数节点在线，
   但启动后从未连上多数节点的节点会拒绝执行，此时请换一个节点。
   多数节点不可用或集群版本低于 8 时，暂停不会写入磁盘，命令会给出提示。
@@ -234,19 +234,19 @@
   标为“观察中”。延迟等部分告警只由 Prometheus 判断。
 
 # resume
-'Resume sending for a paused account, template, route or prefix. This also ends the pause that a limited user has set on the account.': |-
+'Resume sending for a paused account, template, route or prefix. This also lifts the pause that a limited user has set on the account.': |-
   恢复已暂停的账号、模板、通道或号段。
   权限仅限部分账号的用户对该账号设置的暂停也一并解除。
 'A first campaign to a country looks like SMS pumping. Announce it beforehand with --expect and a NAME like shop:+852. The prefix must be a country code, and need not be paused.': |-
   首次向某个国家或地区群发，容易被判为盗刷。请事先用 --expect 声明，
   NAME 写作 shop:+852。号段必须是国家或地区代码，不必处于暂停状态。
-'"resume all" ends only the pause of "pause all". It exits with 1 if a node did not answer. A stored pause can end only while the cluster has a majority.': |-
+'"resume all" lifts only the pause of "pause all". It exits with 1 if a node did not respond. A stored pause can be lifted only while the cluster has quorum.': |-
   resume all 只解除 pause all 的暂停，有节点未响应时退出码为 1。
   已写入磁盘的暂停，须多数节点在线才能解除。
 'do not check the country for SMS pumping for this time, at most 168h': '在这段时间内不对该国家或地区做盗刷检测，最长 168h'
 
 # send
-'Send one message as an ESME and wait for its receipt. The command binds as a transceiver and submits the text, in parts if it is long. It prints each submit_sm_resp and deliver_sm, and then unbinds. If the text is refused, the command queries the node''s admin listener (--http) for the reason.': |-
+'Send one message as an ESME and wait for its delivery receipt (DLR). The command binds as a transceiver and submits the text, as concatenated parts if it is long. It prints each submit_sm_resp and deliver_sm, and then unbinds. If the message is refused, the command queries the node''s admin listener (--http) for the reason.': |-
   以客户端（ESME）身份发送一条短信并等待回执：以 transceiver 方式绑定，提交内容
   （长短信自动拆分），输出每个 submit_sm_resp 和 deliver_sm，然后解绑。
   内容被拒绝时，会向节点的管理端口（--http）查询原因。
@@ -257,7 +257,7 @@
   可以借用业务系统的账号。本命令只收取自己这条短信的回执，
   不影响业务系统接收回执和回复。
 'The password is read from SMPP_PASSWORD or from --password-file, never from an argument.': '密码从 SMPP_PASSWORD 或 --password-file 读取，不能写在命令行参数中。'
-'With --list, the command sends --template or --text to each line of a CSV or .xlsx file, through the HTTP API. Columns fill the variables; --text names them as ${HEADER}. The command shows three examples and the cost, and asks before it sends. Run the same command to continue after an interruption: no number gets a second message until you name a new --round. Failed lines go to NAME.failed.csv. The exit code is 0 if the node has accepted all lines.': |-
+'With --list, the command sends --template or --text to each line of a CSV or .xlsx file, through the HTTP API. Columns fill the variables; --text refers to them as ${HEADER}. The command shows three examples and the cost, and asks before it sends. Run the same command to continue after an interruption: no number gets a second message until you specify a new --round. Failed lines go to NAME.failed.csv. The exit code is 0 if the node has accepted all lines.': |-
   加 --list 即按名单群发：通过 HTTP 接口，向 CSV 或 .xlsx 文件的每一行发送
   --template 或 --text。变量取自各列，在 --text 中写作 ${列名}。
   发送前会显示三条示例和费用，并请您确认。中断后再次运行同一命令即可继续：
@@ -268,7 +268,7 @@
 'use CMPP of this version, 2 or 3; the password is the secret, and --addr defaults to 127.0.0.1:7890': '改用 CMPP，版本为 2 或 3；密码即密钥，--addr 默认为 127.0.0.1:7890'
 'list: column of the phone numbers, counted from 1 (default: detect it)': '群发：手机号所在的列，从 1 开始（默认：自动识别）'
 'list: show the examples and the cost, and send nothing': '群发：只显示示例和费用，不发送'
-'list: allow different texts to the same number': '群发：允许向同一号码发送多条不同的内容'
+'list: allow different messages to the same number': '群发：允许向同一号码发送多条不同的内容'
 'sender (source_addr)': '发送方（source_addr）'
 'CSV or .xlsx file with phone numbers and variables': '名单，即含有手机号和变量的 CSV 或 .xlsx 文件'
 'file with the password; default: the environment variable SMPP_PASSWORD': '密码文件（默认：读取环境变量 SMPP_PASSWORD）'
@@ -291,27 +291,27 @@
 'print text (the default on a terminal)': '输出文本（终端上默认如此）'
 
 # template
-'List, add and check templates, and match texts against them': '查看、添加和检查模板，测试短信内容能否匹配'
-'Add an approved template to the policy in force': '将审核通过的模板加入当前策略'
-'Add the approved drafts to the policy in force, or to a file': '将审核通过的草稿加入当前策略或策略文件'
-'Count the texts in a file that match a template, and explain the others': '统计文件中有多少内容能匹配模板，并说明其余的为何不能'
-'Propose templates for the texts in logs, captures or exports': '根据日志、抓包或导出文件中的内容生成模板草稿'
+'List, add and check templates, and match messages against them': '查看、添加和检查模板，测试短信内容能否匹配'
+'Add an approved template to the active policy': '将审核通过的模板加入当前策略'
+'Add the approved drafts to the active policy, or to a file': '将审核通过的草稿加入当前策略或策略文件'
+'Count the messages in a file that match a template, and explain the others': '统计文件中有多少内容能匹配模板，并说明其余的为何不能'
+'Propose templates for the messages in logs, captures or exports': '根据日志、抓包或导出文件中的内容生成模板草稿'
 'Show which template a text matches, or why it matches none': '查看某条内容匹配哪个模板，或为何无法匹配'
-'Submit the agreed drafts, or a signature, to Alibaba Cloud''s audit': '将已确认的草稿或签名提交阿里云审核'
-'Save and print the audit results of the filed drafts': '保存并显示已提交草稿的审核结果'
+'Submit the agreed drafts, or a signature, to Alibaba Cloud for review': '将已确认的草稿或签名提交阿里云审核'
+'Save and print the review results of the submitted drafts': '保存并显示已提交草稿的审核结果'
 'Find templates that overlap or that Alibaba Cloud would reject': '找出相互重叠或会被阿里云驳回的模板'
 'List the templates and signatures of the cloud accounts': '列出各云账号的模板和签名'
 'Print YAML for the approved templates and signatures that a policy lacks': '以 YAML 输出已审核通过、但策略中还没有的模板和签名'
-'Decide which proposed templates may be filed': '确认哪些草稿可以提交审核'
+'Decide which proposed templates may be submitted for review': '确认哪些草稿可以提交审核'
 
 # template add
-'Add a template that Alibaba Cloud has approved to the policy in force, with its text and class. Accounts without a list of templates can use it at once. Name the other accounts with --account.': |-
+'Add a template that Alibaba Cloud has approved to the active policy, with its text and class. Accounts without a list of templates can use it immediately. Specify the other accounts with --account.': |-
   将阿里云审核通过的模板连同内容和类别加入当前策略。
   未限定模板列表的账号立即可用，其他账号请用 --account 指定。
 'an account that may use the template; can be repeated': '允许使用该模板的账号；可重复指定'
 
 # template adopt
-'Add the approved templates and signatures in the file DRAFTS (default drafts.yaml) to the policy in force. With --policy, the command changes a policy file or directory instead, and needs no node. Comments and existing entries stay, so you can repeat the command after each approval.': |-
+'Add the approved templates and signatures in the file DRAFTS (default drafts.yaml) to the active policy. With --policy, the command changes a policy file or directory instead, and needs no node. Comments and existing entries stay, so you can rerun the command after each approval.': |-
   将草稿文件 DRAFTS（默认 drafts.yaml）中审核通过的模板和签名加入当前策略。
   加 --policy 则改为修改策略文件或目录，不需要节点。
   注释和已有条目保持不变，因此每次有模板通过审核都可以再执行一遍。
@@ -324,43 +324,43 @@
 'name or number of the column that has the texts (default: detected)': '短信内容所在列的列名或列号（默认：自动识别）'
 'format of the file: kannel, bearerbox, smsbox, jasmin, pcap, text, csv or xlsx (default: detected)': '文件格式：kannel、bearerbox、smsbox、jasmin、pcap、text、csv 或 xlsx（默认：自动识别）'
 'each text ends with NUL and may contain line breaks': '每条内容以 NUL 结尾，可含换行'
-'change this policy file or directory instead of the policy in force': '修改该策略文件或目录，而不是当前策略'
+'change this policy file or directory instead of the active policy': '修改该策略文件或目录，而不是当前策略'
 'accept the simulator''s template codes (only for a test policy)': '接受模拟器的模板编号（仅用于测试策略）'
 'extend the lists of this route; can be repeated': '补充该通道的列表；可重复指定'
 'sheet of an .xlsx file that has the texts (default: detected)': '.xlsx 文件中短信内容所在的工作表（默认：自动识别）'
-'with --texts: print real examples of the texts that do not match': '配合 --texts：显示未匹配内容的真实样例'
-'log, capture or export with texts for the coverage (default: the samples of the drafts)': '用于计算覆盖率的日志、抓包或导出文件（默认：草稿中的样例）'
+'with --texts: print real examples of the messages that do not match': '配合 --texts：显示未匹配内容的真实样例'
+'log, capture or export with messages for the coverage (default: the samples of the drafts)': '用于计算覆盖率的日志、抓包或导出文件（默认：草稿中的样例）'
 
 # template coverage
-'Match real texts against the templates of a policy, and count the matches of each template. TEXTS is a file, or "-" for standard input. It can have one text per line, or be a log of Kannel or Jasmin, an SMPP capture, a CSV file or an .xlsx file. The format, gzip compression and the encoding (UTF-8, UTF-16 or GB18030) are detected.': |-
+'Match real messages against the templates of a policy, and count the matches of each template. TEXTS is a file, or "-" for standard input. It can have one message per line, or be a log of Kannel or Jasmin, an SMPP capture, a CSV file or an .xlsx file. The format, gzip compression and the encoding (UTF-8, UTF-16 or GB18030) are detected.': |-
   用真实内容匹配策略中的模板，统计每个模板的命中数。TEXTS 是文件，- 表示标准输入。
   可以每行一条内容，也可以是 Kannel 或 Jasmin 日志、SMPP 抓包、CSV 或 .xlsx 文件。
   格式、gzip 压缩和编码（UTF-8、UTF-16 或 GB18030）均自动识别。
-'Refused texts are listed with the reason, the nearest template and the first difference. They are grouped by shape, which hides their content: a run of digits becomes 9, a run of letters becomes a, and a run of Chinese characters becomes 字. --show also prints one real text of each group.': |-
+'Refused messages are listed with the reason, the nearest template and the first difference. They are grouped by shape, which hides their content: a run of digits becomes 9, a run of letters becomes a, and a run of Chinese characters becomes 字. --show also prints one real message of each group.': |-
   被拒绝的内容会列出原因、最接近的模板和第一处差异，并按句式分组以隐去原文：
   连续的数字记作 9，字母记作 a，汉字记作“字”。加 --show 时每组显示一条原文。
-'The command exits with 1 if fewer than --least percent of the texts match.': '匹配的百分比低于 --least 时，退出码为 1。'
+'The command exits with 1 if fewer than --least percent of the messages match.': '匹配的百分比低于 --least 时，退出码为 1。'
 'use the templates, signatures and sign_name of this system_id': '使用该 system_id 的模板、签名和 sign_name'
-'minimum percentage of texts that must match': '要求达到的最低匹配百分比'
-'the policy file (default: the policy in force)': '策略文件（默认：当前策略）'
+'minimum percentage of messages that must match': '要求达到的最低匹配百分比'
+'the policy file (default: the active policy)': '策略文件（默认：当前策略）'
 'maximum number of shapes to print, the most frequent first': '最多显示多少种句式，最常见的在前'
-'print one real text of each shape': '每种句式显示一条原文'
-'SignName for texts without a signature': '内容不带签名时所用的签名'
+'print one real message of each shape': '每种句式显示一条原文'
+'SignName for messages without a signature': '内容不带签名时所用的签名'
 
 # template draft
-'Derive new templates from real texts. The result is a drafts file for "template review". FILE is a log of Kannel or Jasmin, an SMPP capture, an export, or "-" for standard input. "--from node" reads the texts that a running node could not match. A node keeps these texts only for accounts that have the key "learn" in the policy.': |-
+'Derive new templates from real messages. The result is a drafts file for "template review". FILE is a log of Kannel or Jasmin, an SMPP capture, an export, or "-" for standard input. "--from node" reads the messages that a running node could not match. A node keeps these messages only for accounts that have the setting "learn" in the policy.': |-
   从真实内容归纳新模板，生成供 template review 使用的草稿文件。
   FILE 可以是 Kannel 或 Jasmin 日志、SMPP 抓包或导出文件，- 表示标准输入。
   --from node 读取运行中的节点未能匹配的内容；
   节点只为策略中设置了 learn 的账号保留这些内容。
-'If the drafts file exists, its drafts and decisions stay unchanged. The command only adds drafts for texts that the file does not cover.': '草稿文件已存在时，原有草稿及确认结果保持不变，只为尚未覆盖的内容添加草稿。'
+'If the drafts file exists, its drafts and decisions stay unchanged. The command only adds drafts for messages that the file does not cover.': '草稿文件已存在时，原有草稿及确认结果保持不变，只为尚未覆盖的内容添加草稿。'
 'If a node is reachable, the output also shows whether Alibaba Cloud and the carriers have approved each SMS signature (sender name).': '能连上节点时，还会显示各签名是否已通过阿里云审核和运营商报备。'
-'with --from node, read only the texts of this system_id': '配合 --from node：只读取该 system_id 的内容'
+'with --from node, read only the messages of this system_id': '配合 --from node：只读取该 system_id 的内容'
 'format of the file: kannel, bearerbox, smsbox, jasmin, pcap, text, csv or xlsx (default: detected); "node" reads from a node instead': '文件格式：kannel、bearerbox、smsbox、jasmin、pcap、text、csv 或 xlsx（默认：自动识别）；node 表示从节点读取'
-'omit drafts that match less than this percentage of the texts': '略去匹配比例低于该百分比的草稿'
+'omit drafts that match less than this percentage of the messages': '略去匹配比例低于该百分比的草稿'
 'store no sample texts or values with the new drafts': '新草稿中不保存样例内容和取值'
 'drafts file to create or extend': '要创建或补充的草稿文件'
-'write the texts that match no draft to this file, one per line': '将不匹配任何草稿的内容写入该文件，每行一条'
+'write the messages that match no draft to this file, one per line': '将不匹配任何草稿的内容写入该文件，每行一条'
 
 # template explain
 'Show the signature, template and parameters that a text would be sent with. For a refused text, show the reason and the differences from the nearest templates. No message is sent.': |-
@@ -374,7 +374,7 @@
 'SignName for a text without a signature': '内容不带签名时所用的签名'
 
 # template file
-'Submit the agreed drafts to Alibaba Cloud''s audit. The command prints its plan and asks first. You can interrupt it and run it again. It needs no running node. With "--key-file -", a script passes the answer as a line after the key.': |-
+'Submit the agreed drafts to Alibaba Cloud for review. The command prints its plan and asks first. You can interrupt it and run it again. It needs no running node. With "--key-file -", a script passes the answer as a line after the key.': |-
   将已确认的草稿提交阿里云审核。提交前会显示计划并请您确认。可以中断后重新执行，
   不需要节点在运行。脚本使用 --key-file - 时，在密钥之后另起一行传入回答。
 'A template needs an approved signature. Submit one with --sign; DRAFTS is then optional.': '提交模板前须有审核通过的签名。可用 --sign 提交签名，此时 DRAFTS 可省略。'
@@ -382,24 +382,24 @@
 'with --sign: AuthorizationLetterId, if another company owns the signature': '配合 --sign：签名属于其他企业时的授权书编号（AuthorizationLetterId）'
 'the company that owns the phone numbers in the templates': '模板中的电话号码所属的企业'
 'why --company is not the company of the signature''s qualification': '--company 与签名资质中的企业不一致的原因'
-'with --sign: purpose of the signature, for the auditor': '配合 --sign：签名的用途，供审核人员参考'
+'with --sign: purpose of the signature, for the reviewer': '配合 --sign：签名的用途，供审核人员参考'
 'print the plan, but submit nothing': '只显示计划，不提交'
 'remove the simulator''s codes and results from DRAFTS, and submit nothing': '清除 DRAFTS 中模拟器的模板编号和审核结果，不提交'
 'time between two templates; with --plain, the default is 0': '提交两个模板的间隔；加 --plain 时默认为 0'
-'file with the AccessKey for filing, such as AccessKey.csv from Alibaba Cloud''s console; - for standard input': '用于提交审核的 AccessKey 文件，例如阿里云控制台下载的 AccessKey.csv；- 表示标准输入'
-'an unanswered call counts as not executed if its template is still missing after this time': '调用没有响应、且超过该时长仍查不到模板时，视为未执行'
+'file with the AccessKey for submitting drafts, such as AccessKey.csv from Alibaba Cloud''s console; - for standard input': '用于提交审核的 AccessKey 文件，例如阿里云控制台下载的 AccessKey.csv；- 表示标准输入'
+'a call without a response counts as not executed if its template is still missing after this time': '调用没有响应、且超过该时长仍查不到模板时，视为未执行'
 'unified social credit code of --company': '--company 的统一社会信用代码'
-'OSS object key of an uploaded proof that the recipients agreed to promotions': '用户同意接收推广短信的证明，填上传后的 OSS 对象名'
+'OSS object key of an uploaded proof that the recipients consented to promotional messages': '用户同意接收推广短信的证明，填上传后的 OSS 对象名'
 'with --sign: ID of the company''s qualification, if the account has several': '配合 --sign：云账号有多个资质时，指定企业资质的 ID'
 'maximum number of templates per day (UTC+8)': '每天（UTC+8）最多提交的模板数'
 'submit this signature instead of the drafts': '提交该签名，而不是草稿'
 'with --sign: TrademarkId, if the signature is a trademark': '配合 --sign：签名是商标时的 TrademarkId'
 'with --sign: submit an approved signature again': '配合 --sign：重新提交已审核通过的签名'
 'when the quota is used up, wait for the next day instead of stopping': '当天配额用完后不退出，等到次日继续'
-'address of your company''s website, for the auditor': '企业网站的地址，供审核人员参考'
+'address of your company''s website, for the reviewer': '企业网站的地址，供审核人员参考'
 
 # template follow
-'Save the audit results in the drafts file and print them. A rejected draft needs a new review.': '将审核结果保存到草稿文件并显示。被驳回的草稿需要重新确认。'
+'Save Alibaba Cloud''s review results in the drafts file and print them. A rejected draft needs a new review.': '将审核结果保存到草稿文件并显示。被驳回的草稿需要重新确认。'
 'By default the results come from a node, which queries Alibaba Cloud every 10 minutes. With --key-file or --endpoint, the command queries the API itself and needs no node.': |-
   结果默认来自节点，节点每 10 分钟查询一次阿里云。
   加 --key-file 或 --endpoint 时直接查询 API，不需要节点。
@@ -407,7 +407,7 @@
 
 # template lint
 'Check the templates of a policy. A warning needs your attention. A note may describe an intended choice.': '检查策略中的模板。警告需要处理；提示所说的情况可能是有意为之。'
-'The command warns about: - two templates that match a text equally well - a template that is never used, because another template wins for all its texts - two variables with no fixed text between them - a promotion without the opt-out notice - a one-time code in a notice or a promotion - a text that is too long, or is in curly quotes - a counterpart at another provider whose variables differ': |-
+'The command warns about: - two templates that match a text equally well - a template that is never used, because another template wins for all its texts - two variables with no fixed text between them - a promotional message without the opt-out notice - a one-time code (OTP) in a notification or a promotional message - a text that is too long, or is in curly quotes - a counterpart at another provider whose variables differ': |-
   以下情况会给出警告：
     - 两个模板对同一内容的匹配程度相同
     - 模板永远用不上，因为它的内容都优先匹配另一个模板
@@ -419,7 +419,7 @@
 'An overlap counts only if one account may use both templates. The check uses sample texts, so it may miss an overlap that needs unusual values.': |-
   只有同一账号能使用两个模板时才算重叠。检查基于样例内容，
   因此可能漏掉只在特殊取值下出现的重叠。
-'The command also applies the rules of Alibaba Cloud''s audit, unless you give --audit-rules=false. These rules warn about: - forbidden brackets and marks, traditional characters and typographic quotes - a template that has only variables, or has {x} without $ - a one-time code that lacks the required keyword or does not have exactly one variable - an opt-out notice, link or contact that the template''s class does not allow - a malformed signature - templates that differ only in punctuation They add notes about too little fixed text, forbidden subjects, and links or phone numbers that carriers may block.': |-
+'The command also applies the rules of Alibaba Cloud''s review, unless you pass --audit-rules=false. These rules warn about: - forbidden brackets and marks, traditional characters and typographic quotes - a template that has only variables, or has {x} without $ - a one-time code that lacks the required keyword or does not have exactly one variable - an opt-out notice, link or contact that the template''s class does not allow - a malformed signature - templates that differ only in punctuation They add notes about too little fixed text, forbidden subjects, and links or phone numbers that carriers may block.': |-
   还会按阿里云的审核规则检查，可用 --audit-rules=false 关闭。以下情况会给出警告：
     - 含有禁用的括号和符号、繁体字或弯引号
     - 模板只有变量，或 {x} 前缺少 $
@@ -435,17 +435,17 @@
 'The command exits with 1 if there is a warning.': '有警告时，退出码为 1。'
 '--drafts checks proposed templates instead, and exits with 1 if an agreed draft has an error.': '--drafts 改为检查草稿；已确认的草稿有错误时，退出码为 1。'
 'compare with the Alibaba Cloud templates that the node at --http knows': '与 --http 所指节点已知的阿里云模板比对'
-'check the wording against the rules of Alibaba Cloud''s audit': '按阿里云的审核规则检查措辞'
+'check the wording against the rules of Alibaba Cloud''s review': '按阿里云的审核规则检查措辞'
 'compare with the saved output of smppctl template list --json': '与事先保存的 smppctl template list --json 输出比对'
 'check this file of proposed templates instead of a policy': '检查该草稿文件，而不是策略'
 
 # template list
 'List the templates and signatures of the cloud accounts in the current policy. You can send the command to any node.': '列出当前策略中各云账号的模板和签名。可对任意节点执行。'
-'STATE is the result of Alibaba Cloud''s audit: approved (in a pipe: passed), pending, rejected or withdrawn. "absent" means that the policy names the entry but the cloud account lacks it. "differs from the policy" means that the policy has a different text.': |-
+'STATE is the result of Alibaba Cloud''s review: approved (in a pipe: passed), pending, rejected or withdrawn. "absent" means that the policy lists the entry but the cloud account lacks it. "differs from the policy" means that the policy has a different text.': |-
   状态是阿里云的审核结果：通过（管道中为 passed）、审核中（pending）、
   驳回（rejected）或撤回（withdrawn）。策略中有而云账号中没有的条目（absent），
   以及内容与策略不一致的条目，也会标出。
-'Only approved entries are used for sending. The policy key "sync" controls this check.': '只有审核通过的条目才会用于发送。这项检查由策略的 sync 控制。'
+'Only approved entries are used for sending. The policy setting "sync" controls this check.': '只有审核通过的条目才会用于发送。这项检查由策略的 sync 控制。'
 'A second table shows each signature''s registration at the three carriers. A carrier blocks messages while the state is pending, not_submitted, refused or lapsed.': |-
   第二张表是各签名在三家运营商的报备状态。报备中（pending）、
   未提交（not_submitted）、失败（refused）或失效（lapsed）时，运营商会拦截短信。
@@ -460,7 +460,7 @@
 'only this cloud account': '只看该云账号'
 
 # template review
-'Show each new draft in the file DRAFTS (default drafts.yaml) with sample texts and warnings. Only drafts that you agree to can be filed. The file is saved after each draft.': |-
+'Show each new draft in the file DRAFTS (default drafts.yaml) with sample texts and warnings. Only drafts that you agree to can be submitted for review. The file is saved after each draft.': |-
   逐个显示草稿文件 DRAFTS（默认 drafts.yaml）中的新草稿，附带样例和警告。
   只有您确认过的草稿才能提交审核。每处理完一个草稿都会保存文件。
 'Give one answer per line. The end of the input quits. y agree: the draft may be filed e [TEXT] edit the text; write \n for a line break s skip the draft j [ID] join another draft into this one q quit u undo the changes to this draft o match only the new wording, not the clients'' old wording w widen each name that takes only a few Chinese characters whole file the whole text of a shortened code as a notice class CLASS set the class: otp, notice or promotion attribute NAME VALUE set the attribute of a variable example NAME VALUE set the invented value that the auditor gets signature NAME set the signature for the audit description TEXT explain the purpose to the auditor': |-
@@ -479,12 +479,12 @@
     example NAME VALUE    设置提供给审核人员的虚构示例值
     signature NAME        设置送审所用的签名
     description TEXT      向审核人员说明用途
-'first agree to all drafts with more than this number of texts and no warning; mere advice, as about # or a short link, is only printed': '先自动确认条数超过该值且没有警告的草稿；关于 # 或短链接等的一般建议只作显示'
+'first agree to all drafts with more than this number of messages and no warning; mere advice, as about # or a short link, is only printed': '先自动确认条数超过该值且没有警告的草稿；关于 # 或短链接等的一般建议只作显示'
 'review the drafts as templates for numbers outside mainland China': '将草稿作为国际/港澳台模板来确认'
 'review the drafts that Alibaba Cloud has rejected': '处理被阿里云驳回的草稿'
 
 # where
-'Explain the state of a message, and list its steps. Times in the text are in UTC+8. The leading zeros of the message_id are optional. The ref of an HTTP request works too. A phone number selects its newest message, unless a message has it as its id. Write a Msg_Id of CMPP as cmpp:ID, in decimal, as 16 hexadecimal digits, or as SMSGate''s 22 digits. The decimal id of a receipt works too. If it is also a hexadecimal id, write it as receipt:ID.': |-
+'Explain the state of a message, and list its steps. Times in the text are in UTC+8. The leading zeros of the message_id are optional. The ref of an HTTP request works too. A phone number selects its newest message, unless a message has it as its id. Write a Msg_Id of CMPP as cmpp:ID, in decimal, as 16 hexadecimal digits, or as SMSGate''s 22 digits. The decimal id of a delivery receipt works too. If it is also a hexadecimal id, write it as receipt:ID.': |-
   解释某条短信的状态，并列出处理过程。文本中的时间为 UTC+8。
   短信编号（message_id）开头的 0 可以省略，也可以用 HTTP 请求的 ref。
   给出手机号则查看该号码最新的短信，除非恰有短信以它为编号。

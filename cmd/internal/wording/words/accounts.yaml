@@ -19,4 +19,4 @@ accounts.connected: ["Connected", "在线连接"]
 accounts.not_connected: ["no session", "未连接"]
 accounts.outbox: ["Receipts waiting", "待推送回执"]
 
-account.unanswered: ["Node {1} did not answer. Its refusals and the details of its sessions are missing.", "节点 {1} 没有响应，缺少该节点的拒绝记录和会话详情。"]
+account.unanswered: ["Node {1} did not respond. Its refusals and the details of its sessions are missing.", "节点 {1} 没有响应，缺少该节点的拒绝记录和会话详情。"]

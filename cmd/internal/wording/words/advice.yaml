@@ -18,10 +18,12 @@ staff.variables: ["An operator must give the policy's template the same variable
 staff.test_signature: ["A test signature works only with a test template, and only for the test phones in the provider's console. For other messages, an operator must put an approved signature and template into the policy.", "测试签名只能搭配测试模板，且只能发往服务商控制台中绑定的测试号码。发送其他短信，需由操作员在策略中改用审核通过的签名和模板。"]
 staff.registration: ["An operator must ask the provider to register or unblock the signature with the carrier. Until then, use another signature.", "需由操作员联系服务商，向运营商报备该签名或解除屏蔽。在此之前，请使用其他签名。"]
 staff.sender: ["If the route leads to an SMPP message centre, an operator must set the route's source_addr to a sender that the centre allows. Otherwise, ask the provider's support about the signature's extension code.", "如果该通道对接的是 SMPP 短信中心，需由操作员把通道的 source_addr 设为对方允许的发送方号码。否则，请向服务商咨询该签名的扩展码。"]
+staff.sender.console: ["If the route leads to an upstream SMSC, an operator must set the route's source_addr to a sender that the SMSC allows. Otherwise, ask the provider's support about the signature's extension code.", "如果该通道对接的是 SMPP 短信中心，需由操作员把通道的 source_addr 设为对方允许的发送方号码。否则，请向服务商咨询该签名的扩展码。"]
 staff.route.balance: ["An operator must top up the cloud account in the provider's console.", "需由操作员到服务商控制台为云账号充值。"]
 staff.route.limit: ["An operator must check that the traffic is expected, and then raise the sending limit in the provider's console.", "需由操作员确认发送量属于正常情况，然后在服务商控制台调高发送限额。"]
 staff.route.account: ["An operator must check that the nodes have a key of the right cloud account, and for Tencent Cloud the route's app_id. In the provider's console, that account must be in good standing and have the SMS service.", "需由操作员确认节点所用的密钥属于正确的云账号（腾讯云还要核对通道的 app_id），并在服务商控制台确认该账号状态正常、已开通短信服务。"]
 staff.route.key: ["An operator must give each node a valid key, or the right login for a message centre. The provider must allow it to send this kind of SMS from the nodes' public addresses.", "需由操作员为每个节点配置有效的密钥（对接短信中心时为登录账号和密码），并确认服务商允许它从各节点的公网地址发送这类短信。"]
+staff.route.key.console: ["An operator must give each node a valid key, or the right login for an upstream SMSC. The provider must allow it to send this kind of SMS from the nodes' public addresses.", "需由操作员为每个节点配置有效的密钥（对接短信中心时为登录账号和密码），并确认服务商允许它从各节点的公网地址发送这类短信。"]
 staff.route.address: ["An operator must send from an address that the provider allows. For Alibaba Cloud, that is an address in the mainland. Ask another provider to allow the nodes' public addresses.", "需由操作员改用服务商允许的地址发送。阿里云要求使用中国内地的地址；其他服务商可请对方放行各节点的公网地址。"]
 staff.route.clock: ["An operator must set the clock of each node, and turn on its time synchronisation: timedatectl set-ntp true. No restart is needed.", "需由操作员校准各节点的时钟，并开启时间同步：timedatectl set-ntp true。无需重启。"]
 staff.route.filter: ["The network's administrator must let each node reach the route's endpoint through the proxy or web filter.", "需由网络管理员在代理或上网过滤设备上放行，使每个节点都能访问该通道的服务地址。"]
@@ -71,6 +73,7 @@ staff.test.unreported: ["Look at the phone. If the SMS is there but no result fo
 staff.test.number: ["Check the phone number, and send another test.", "请核对手机号，然后重新测试。"]
 staff.test.phone: ["The cause is this phone or its number. Send a test to another phone.", "问题出在该手机或号码上，请换一个号码测试。"]
 staff.test.again: ["Send another test when no pause is in force.", "请确认当前没有暂停，然后重新测试。"]
+staff.test.again.console: ["Send another test when no pause is active.", "请确认当前没有暂停，然后重新测试。"]
 
 # The end of the sentence for the customer.
 customer.advice.number: ["Please check that we have your correct number.", "请核对您预留的手机号。"]
@@ -105,8 +108,8 @@ customer.advice.schedule: ["It is scheduled for a later time.", "这是一条定
 customer.advice.phone_limit: ["Your number has received too many messages. A new request would have to wait too.", "您的号码接收短信过于频繁，再次获取同样需要等待。"]
 
 # In the console, these steps name a page or a button instead of a command.
-staff.dead_number.console: ["Check the phone number with the customer. If it is in use, search for the whole number and choose “Unblock the number…” for {1}.", "请与客户核对手机号。如果号码仍在使用，请搜索完整手机号，在账号 {1} 处选择“移出空号名单…”。"]
-staff.opted_out.console: ["Do not resend. If the customer wants these messages again, search for the whole number and choose “End the opt-out…” for {1}. Afterwards, the customer can request a new message. This record stays unchanged.", "请勿重发。如果客户希望恢复接收，请搜索完整手机号，在账号 {1} 处选择“解除退订…”。之后客户可重新获取，本条记录不会随之改变。"]
+staff.dead_number.console: ["Check the phone number with the customer. If it is in use, search for the full number and choose “Unblock the number…” for {1}.", "请与客户核对手机号。如果号码仍在使用，请搜索完整手机号，在账号 {1} 处选择“移出空号名单…”。"]
+staff.opted_out.console: ["Do not resend. If the customer wants these messages again, search for the full number and choose “End the opt-out…” for {1}. Afterwards, the customer can request a new message. This record stays unchanged.", "请勿重发。如果客户希望恢复接收，请搜索完整手机号，在账号 {1} 处选择“解除退订…”。之后客户可重新获取，本条记录不会随之改变。"]
 staff.no_template.console: ["If the text used to work, check the versions on the page Policy. Otherwise, an admin can collect the texts on the page “Moving a system” of the account {1}.", "如果该内容以前可以发送，请查看“策略”页的历史版本。否则可由管理员在账号 {1} 的“迁移旧系统”页收集这些短信。"]
 staff.quota.console: ["Wait until the limit resets, or ask an operator to raise it. See the account's page, and “Settings…” in its menu “Manage”.", "请等待限额重置，或请操作员提高限额，参见该账号的页面及“管理”菜单中的“设置…”。"]
 staff.paused.console: ["Ask an operator when the pause ends. Overview lists the pauses.", "请向操作员确认何时恢复。“概览”页列有当前的暂停。"]

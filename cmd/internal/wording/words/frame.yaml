@@ -20,7 +20,7 @@ frame.problems.one: ["problem", "个问题"]
 frame.node: ["Node {1}", "节点 {1}"]
 frame.manual: ["Manual", "手册"]
 frame.lost: ["These figures are from {1}. The update failed. Next try in 5 s.", "以下数据截至 {1}。更新失败，5 秒后重试。"]
-frame.expired: ["These figures are from {1}. Your login has ended. Reload the page to log in.", "以下数据截至 {1}。登录已失效，请刷新页面重新登录。"]
+frame.expired: ["These figures are from {1}. Your session has expired. Reload the page to log in.", "以下数据截至 {1}。登录已失效，请刷新页面重新登录。"]
 frame.no_updates: ["These figures are from {1}. The page does not update itself, because its script is not running. Reload it for new figures.", "本页数据截至 {1}。脚本未运行，页面不会自动刷新，请手动刷新。"]
 frame.held: ["The part that you are using is from {1}. It is updated when you leave it.", "当前操作区域的数据截至 {1}，操作结束后继续刷新。"]
 

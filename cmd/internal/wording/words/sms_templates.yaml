@@ -75,7 +75,7 @@ template.resend.possible: ["{1} failed messages can be sent again", "{1} 条失�
 template.resend.possible.one: ["1 failed message can be sent again", "1 条失败短信可以重发"]
 template.resend.done: ["{1} messages are queued again", "{1} 条短信已重新排队"]
 template.resend.done.one: ["1 message is queued again", "1 条短信已重新排队"]
-template.resend.effect: ["Each message is sent to its phone again. Remove the cause of the failures first. Segments: {1}. Cost: {2}.", "这些短信将再次发往手机，请先排除失败原因。计费条数：{1}，费用：{2}。"]
+template.resend.effect: ["Each message is sent to its recipient again. Remove the cause of the failures first. Segments: {1}. Cost: {2}.", "这些短信将再次发往手机，请先排除失败原因。计费条数：{1}，费用：{2}。"]
 template.resend.button: ["Send {1} messages", "重发 {1} 条短信"]
 template.resend.button.one: ["Send 1 message", "重发 1 条短信"]
 template.resend.since: ["Accepted from", "开始时间"]

@@ -186,7 +186,7 @@ func TestOperatorSeesThePauseOfADepartment(t *testing.T) {
 		wantTexts(t, department.expect(200, fmt.Sprintf(pause, "wrong amounts to "+Phone)).body, "!limited_pause")
 		wantTexts(t, s.root.expect(200, fmt.Sprintf(pause, "maintenance")).body, "lab1", "wrong amounts")
 		wantTexts(t, s.user("v", "view").expect(200, "GET /v1/brakes").body, "maintenance", "wrong amounts", "!"+Phone)
-		s.user("o", "operate").browse(200, "/accounts/lab").shows("maintenance", "wrong amounts", "also ends the pause that the limited user lab1")
+		s.user("o", "operate").browse(200, "/accounts/lab").shows("maintenance", "wrong amounts", "also lifts the pause that the limited user lab1")
 		wantTexts(t, s.root.expect(200, resume).body, "lab1")
 
 		department.expect(200, fmt.Sprintf(pause, ""))

@@ -240,7 +240,7 @@ func TestConsolePolicyProtectsWaitingMessages(t *testing.T) {
 		}
 		doc := strings.ReplaceAll(string(s.Opts.Policy), "system_id: otp", "system_id: other")
 		review := userAt(t, s.HTTPAddr.String()).browse(409, "/policy/edit", "step", "apply", "base", "1", "document", doc)
-		review.shows("ends 2 waiting messages", "Type 2 to confirm")
+		review.shows("drops 2 waiting messages", "Type 2 to confirm")
 		review.submit(409, "Apply", "confirm", "3")
 		review.submit(409, "Apply", "count", "1", "confirm", "1") // The user confirmed one message, but two are waiting.
 		review.submit(303, "Apply", "confirm", "2")

@@ -98,7 +98,7 @@ func TestRefusedTextsCastDoubtOnTheUpload(t *testing.T) {
 		c.upload(303, codeText)
 		c.browse(303, textsPath+"/check", "", "")
 		s.Eventually("the refusal is named", func() bool {
-			return strings.Contains(c.browse(200, textsPath).html, "refused for want of a template: 1")
+			return strings.Contains(c.browse(200, textsPath).html, "refused because they match no template: 1")
 		})
 		c.browse(200, textsPath).shows("!You can switch", textsPath+"?from=sample")
 		c.browse(200, textsPath+"?from=sample").shows(`!id="doubts"`)
@@ -115,7 +115,7 @@ func TestFallbackTextsCountAsSentButAreNotGreen(t *testing.T) {
 
 		c.expect(200, `POST /v1/accounts/otp/settings {"settings":{"fallback_template":"SMS_100000003"}}`)
 		c.upload(303, "血库通知：配血完成。\n"+codeText)
-		c.browse(200, textsPath).shows("Not ready to switch: 50.0%", "With them, 2 of these texts")
+		c.browse(200, textsPath).shows("Not ready to switch: 50.0%", "With them, 2 of these messages")
 	})
 }
 

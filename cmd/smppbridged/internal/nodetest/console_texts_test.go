@@ -30,11 +30,11 @@ func TestConsoleAddsATemplateForRefusedTexts(t *testing.T) {
 		s.Eventually("the problem leads to the page", func() bool { return strings.Contains(c.browse(200, "/").html, page) })
 		c.browse(200, page).submit(303, "Check now").leadsTo(page)
 		groups := c.browse(200, page)
-		groups.shows("The sample has 12 texts", "would accept 4 of", "尊敬的**，您的订单*****已发货", "&lt;u&gt;设备", "!<u>", "!王伟", "!李芳", "!张敏", "!刘洋")
+		groups.shows("The sample has 12 messages", "would accept 4 of", "尊敬的**，您的订单*****已发货", "&lt;u&gt;设备", "!<u>", "!王伟", "!李芳", "!张敏", "!刘洋")
 		c.with("Accept-Language", "zh").browse(200, page).shows("该模板可接受其中的 4 条", "!技术详情")
 
 		add := []string{"template", "SMS_100000002", "kind.name", "name", "kind.order", "alnum"}
-		c.browse(404, page+"/add", append(add, "signature", "别家")...).shows("别家", "The sample has 12 texts")
+		c.browse(404, page+"/add", append(add, "signature", "别家")...).shows("别家", "The sample has 12 messages")
 		c.browse(400, page+"/add", append(add, "kind.other", "any")...)
 		c.browse(200, page+"/add", add...).shows("otp can now use the template SMS_100000002", "version 3 is in force", "name: {kind: name}")
 		esme.MustSubmit(Phone, fmt.Sprintf(shipped, "Tom Smith", 7))
@@ -84,7 +84,7 @@ func TestConsoleAddsAllHarmlessTemplates(t *testing.T) {
 		}
 		c.browse(200, page).submit(303, "Check now")
 		stale := c.browse(200, page)
-		stale.shows("2 of these texts would be sent", "支出*,***.**元", "支出****.**元", "mainland China")
+		stale.shows("2 of these messages would be sent", "支出*,***.**元", "支出****.**元", "mainland China")
 		c.expect(200, `POST /v1/accounts/otp/settings {"settings":{"dedupe":"60s"}}`)
 		c.browse(400, page+"/add-all", "request", "{")
 		stale.submit(409, "Add these 2").submit(200, "Add these 2").shows("2 more templates", "version 4 is in force")
@@ -124,10 +124,10 @@ func TestConsoleShowsDraftsThatAreFitToFile(t *testing.T) {
 		text  string
 		shows []string
 	}{
-		"identical": {"危急值：肿瘤科12床李建国，乙肝表面抗原阳性，请立即处理。", []string{"is a real text", "!>Example<", "!示例"}},
+		"identical": {"危急值：肿瘤科12床李建国，乙肝表面抗原阳性，请立即处理。", []string{"is a real message", "!>Example<", "!示例"}},
 		"addresses": {"服务器10.0.N.N已宕机，请值班人员尽快登录检查。", []string{`"impossible" data-texts="20"`, "!File this draft", "shorten: true"}},
 		"near":      {"您的验证码为4711N，5分钟内有效，请勿泄露。", []string{"First difference", "!为4711", "!shorten: true"}},
-		"payment":   {"您正在支付N.50元，验证码4711N，5分钟内有效。", []string{`data-class="otp"`, "Values left out", "whole text as a notice", "auditor may refuse"}},
+		"payment":   {"您正在支付N.50元，验证码4711N，5分钟内有效。", []string{`data-class="otp"`, "Values left out", "whole text as a notice", "reviewer may reject"}},
 		"locker":    {"包裹已到N号柜，凭验证码4711N取件。", []string{`data-class="notice"`, "file only the code"}},
 	} {
 		RunInFakeTime(t, name, func(t *testing.T) {

@@ -43,7 +43,7 @@ func TestConsoleKeepsTextsAndSendsThem(t *testing.T) {
 		const texts, kept = "/accounts/otp/texts", "/accounts/otp/kept"
 		hasWarning := func() bool { return strings.Contains(c.browse(200, "/").html, kept) }
 		offer := c.browse(200, texts)
-		offer.shows("also delivered ones", "stays “failed”", "no longer sees a refusal")
+		offer.shows("including delivered ones", "stays “failed”", "no longer sees a refusal")
 		offer.submit(200, "Keep unmatched texts").shows("now keeps")
 		c.browse(200, kept).shows("No kept text")
 		c.browse(404, "/accounts/nobody/kept")
@@ -55,14 +55,14 @@ func TestConsoleKeepsTextsAndSendsThem(t *testing.T) {
 		for i := 1; i < 12; i++ {
 			esme.MustSubmit(keptPhone(i), shippedText(i))
 		}
-		c.browse(200, texts).shows("The sample has 12 texts")
+		c.browse(200, texts).shows("The sample has 12 messages")
 		_, metrics := s.admin(http.MethodGet, "/metrics")
 		Want(t, "they count as refused", strings.Contains(metrics, `recent_failures{account="otp",kind="submit"}`), false)
 		Want(t, "they count as failed", strings.Contains(metrics, `recent_failures{account="otp",kind="message"}`), false)
 		c.browse(200, kept).shows(`data-unsent="12" data-matching="0"`, "no template has this wording")
 
 		added := addShippedTemplate(c)
-		added.shows(`data-unsent="12" data-matching="12"`, "only when you say so")
+		added.shows(`data-unsent="12" data-matching="12"`, "only when you confirm")
 		c.with("Accept-Language", "zh").browse(200, kept).shows("补发 12 条")
 		c.expect(200, `POST /v1/accounts/otp/kept {"since":"2999-01-01T00:00:00Z"}`)
 		c.browse(400, kept, "ended_by", "yesterday")

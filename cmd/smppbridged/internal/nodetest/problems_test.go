@@ -34,9 +34,9 @@ func TestProblemsOfOtherNodesAndWithoutMajority(t *testing.T) {
 		awaitProblem(s, "NodeDown", "n3")
 		awaitProblem(s, "NoLeader", "")
 		viewer := userAt(t, s.HTTPAddr.String())
-		viewer.browse(200, "/nodes").shows("1 of 3 nodes runs", "Node n3 does not answer", "reaches no majority", `<b class="bad">`)
+		viewer.browse(200, "/nodes").shows("1 of 3 nodes runs", "Node n3 does not answer", "cannot reach a quorum", `<b class="bad">`)
 		viewer.with("Accept-Language", "zh").browse(200, "/nodes").shows("节点 n3 无响应")
-		viewer.browse(200, "/routes").shows("no leader answers")
+		viewer.browse(200, "/routes").shows("no leader is responding")
 	})
 }
 

@@ -65,7 +65,7 @@ func TestRehearsalOfMovingASystem(t *testing.T) {
 	}); err != nil {
 		t.Fatal(err)
 	}
-	page.shows("If the drafts were made from these texts", "!has not approved")
+	page.shows("If the drafts were made from these messages", "!has not approved")
 	test := regexp.MustCompile(`href="(/test\?account=otp&amp;template=.*?)"`).FindStringSubmatch(page.html)[1]
 	c.browse(200, strings.ReplaceAll(test, "&amp;", "&")).shows(`value="青禾书店" selected`)
 }

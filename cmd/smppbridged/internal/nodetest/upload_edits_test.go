@@ -31,11 +31,11 @@ func TestConsoleEditsADraft(t *testing.T) {
 		page().submit(303, "Make variable", "words", " 李建国 ")
 		s.restart()
 		c = userAt(t, s.HTTPAddr.String())
-		page().shows(freed, "still takes all its texts (30)", "“李建国” is now in a variable")
+		page().shows(freed, "still matches all its messages (30)", "“李建国” is now in a variable")
 
 		page().submit(303, "Make fixed text", "variable", "number2")
 		fixed := page()
-		fixed.shows("由${text}医生安排在1楼", "takes only 15 of its 30 texts", `data-count="rare" data-texts="15"`)
+		fixed.shows("由${text}医生安排在1楼", "matches only 15 of its 30 messages", `data-count="rare" data-texts="15"`)
 		fixed.submit(303, "Undo")
 		fixed.submit(303, "Undo") // A second click undoes no other edit.
 		page().shows(freed, `!data-count="rare"`)
@@ -75,7 +75,7 @@ func TestConsoleEditsACollectedDraft(t *testing.T) {
 		c = userAt(t, s.HTTPAddr.String())
 		c.browse(200, textsPath).shows(plain, "!Undo")
 		edited := c.browse(200, samplePath)
-		edited.shows(freed, "The sample has 6 texts")
+		edited.shows(freed, "The sample has 6 messages")
 		edited.submit(303, "Undo")
 		c.browse(200, samplePath).shows(plain)
 		c.browse(200, "/audit?since=1h").shows("collected=true", "!draft=")

@@ -63,7 +63,7 @@ func TestConsoleTakesTheOldSystemsTexts(t *testing.T) {
 		c := userAt(t, s.HTTPAddr.String())
 		file := "三月\n手机,内容,<u>备注\n" + strings.Repeat(Phone+","+codeText+",private\n", 2000)
 		c.upload(303, file).leadsTo(textsPath)
-		c.browse(200, textsPath).shows("has 2,000 texts", "column 2 <b>内容", "skipped titles", `id="answer"`, "delete these texts on", "!<u>", "!estimate")
+		c.browse(200, textsPath).shows("has 2,000 messages", "column 2 <b>内容", "skipped titles", `id="answer"`, "delete these messages on", "!<u>", "!estimate")
 		Want(t, "the upload has another column", strings.Contains(fmt.Sprint(s.uploaded()), "private"), false)
 
 		chinese := c.with("Accept-Language", "zh")
@@ -73,13 +73,13 @@ func TestConsoleTakesTheOldSystemsTexts(t *testing.T) {
 		c.upload(303, file, "column", " ３ ")
 		Want(t, "text of the chosen column", s.uploaded().Texts[0], "private")
 		c.upload(303, "", "texts", strings.Repeat(codeText+"\r\n", 20_001))
-		c.browse(200, textsPath).shows("has 20,001 texts", "20,000 of them are kept", "99.9%", "(estimate)", "!100.0%", "!You can switch", "Pasted")
+		c.browse(200, textsPath).shows("has 20,001 messages", "20,000 of them are kept", "99.9%", "(estimate)", "!100.0%", "!You can switch", "Pasted")
 		Want(t, "files after replacing", len(s.uploadFiles()), 1)
 
 		c.browse(200, textsPath).submit(200, "Collect texts")
 		s.Bind("otp", smpp.Transmitter).submit(Phone, "private")
 		c.browse(200, textsPath).shows(`data-texts="20001"`, "?from=sample")
-		c.browse(200, textsPath+"?from=sample").shows("The sample has 1 text", `!data-texts="20001"`)
+		c.browse(200, textsPath+"?from=sample").shows("The sample has 1 message", `!data-texts="20001"`)
 		Want(t, "SMS", len(s.Sim.Ledger()), 0)
 
 		_, operator := s.addStaff()
@@ -99,7 +99,7 @@ func TestDoubtsStandAboveTheAnswer(t *testing.T) {
 		page := c.browse(200, textsPath)
 		page.shows("&lt;u&gt;王伟的门禁码是*", "can have customers", "!481516")
 		top, _, _ := strings.Cut(page.html, `id="answer"`)
-		for _, doubt := range []string{"1 text has asterisks", "other parts are missing: 1"} {
+		for _, doubt := range []string{"1 message has asterisks", "other parts are missing: 1"} {
 			Want(t, "above the answer: "+doubt, strings.Contains(top, doubt), true)
 		}
 	})
@@ -184,7 +184,7 @@ func TestUploadWithoutItsFolder(t *testing.T) {
 			t.Fatal(err)
 		}
 		s.Start()
-		userAt(t, s.HTTPAddr.String()).upload(507, "one\ntwo").shows("nothing has changed", "No node that answers has")
+		userAt(t, s.HTTPAddr.String()).upload(507, "one\ntwo").shows("nothing has changed", "No reachable node has")
 		s.Stop()
 		if err := errors.Join(os.Remove(dir), os.Rename(dir+".away", dir)); err != nil {
 			t.Fatal(err)

@@ -34,7 +34,7 @@ every message, so do not copy it to the nodes. Keep DIR in a safe place.
 Add a node:           smppctl cluster certs --dir DIR n4=10.0.0.4
 Renew a certificate:  smppctl cluster certs --dir DIR --renew n1=10.0.0.1
 
-Then copy the files to the node. A node reloads changed files within seconds, or at once on SIGHUP.
+Then copy the files to the node. A node reloads changed files within seconds, or immediately on SIGHUP.
 Open connections stay open. If the new files would make the node's own certificate invalid, the node
 keeps the old ones and logs the reason.
 

@@ -149,7 +149,7 @@ func newClusterRemove() *cobra.Command {
 		Long: `Remove a member that is down or will not come back. For a running node, use "smppctl cluster leave",
 which drains its sessions first.
 
-The binds of the removed node become invalid at once. A restart does not make it a member again.
+The binds of the removed node become invalid immediately. A restart does not make it a member again.
 Empty its data_dir before you join it again.`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -199,9 +199,9 @@ func newClusterLeave() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "leave",
 		Short: "Make a node drain its sessions, leave the cluster permanently and exit",
-		Long: `Make the node at --http leave its cluster permanently. The node hands over leadership, answers pending
-requests, unbinds its ESMEs, leaves, and exits with 0. It checks with the leader first: if the remaining
-members would have no majority, nothing changes.
+		Long: `Make the node at --http leave its cluster permanently. The node hands over leadership, responds to
+pending requests, unbinds its ESMEs, leaves, and exits with 0. It checks with the leader first: if the
+remaining members would have no quorum, nothing changes.
 
 Empty the node's data_dir before you join it again.
 

@@ -41,7 +41,7 @@ A new node gets no vote until it can connect to the leader. While this node is t
 --advertise corrects its address. The command fails if a new node and another running member cannot
 reach each other.
 
-To replace a dead node, give its name with the new address. An interrupted command can be repeated.`
+To replace a failed node, give its name with the new address. An interrupted command can be run again.`
 
 const defaultClusterPort = "7775"
 
@@ -66,7 +66,7 @@ func newClusterAdd() *cobra.Command {
 	var a clusterAdd
 	cmd := &cobra.Command{
 		Use:   "add NODE=HOST[:PORT]...",
-		Short: "Set up new nodes on other machines and add them, or replace a dead node",
+		Short: "Set up new nodes on other machines and add them, or replace a failed node",
 		Long:  clusterAddHelp,
 		Example: `  sudo smppctl cluster add n2=10.0.0.2 n3=10.0.0.3
   sudo smppctl cluster add n2=10.0.0.4    # replaces the dead n2`,

@@ -35,7 +35,7 @@ The cluster version rises when all members support a higher one. Each recovery r
 starts a new lineage. Nodes with different lineages belong to different clusters, even if the clusters
 have the same name.
 
-Warnings go to standard error and change no exit code. They name a cluster of two, and each member
+Warnings go to standard error and change no exit code. They report a two-node cluster, and each member
 that cannot send, whose settings differ, or that cannot reach another running member.
 
 Exit codes with --check:

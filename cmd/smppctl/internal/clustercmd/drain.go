@@ -30,7 +30,7 @@ func NewDrain() *cobra.Command {
 		Short: "Move a node's clients and leadership to other nodes",
 		Long: `Prepare the node at --http for a stop, and wait until its clients have left.
 
-Its /readyz fails at once, and it hands over the leadership. After --grace, it closes the ports of
+Its /readyz fails immediately, and it hands over the leadership. After --grace, it closes the ports of
 SMPP and the HTTP API, and unbinds its sessions. Submits that are under way are still accepted.
 
 The node keeps its vote. It stays drained until "smppctl undrain" or a restart, even if this

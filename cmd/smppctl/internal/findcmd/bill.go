@@ -17,7 +17,7 @@ const billHelp = `Show the messages, segments and cost of each account in one mo
 A message belongs to the month in which it was accepted. --by splits the row of each account.
 
 SEGMENTS counts the SMS segments that a provider has accepted. COST uses the "cost" of each class
-in the policy that was in force when the message was accepted.
+in the policy that was active when the message was accepted.
 
 Alibaba Cloud's China site does not charge for a mainland message that it reports as undelivered.
 FREE_SEGMENTS counts these segments. FREE_COST is their price, which COST does not include.`

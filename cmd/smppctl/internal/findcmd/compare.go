@@ -39,7 +39,7 @@ func NewCompare() *cobra.Command {
 	var f compareFlags
 	cmd := &cobra.Command{
 		Use:     "compare",
-		Short:   "Compare routes by delivery rate, time to the phone and cost",
+		Short:   "Compare routes by delivery rate, delivery latency and cost",
 		Long:    compareHelp,
 		Example: "  smppctl compare --since today --same-templates --price old=0.06 --by carrier",
 		Args:    cobra.NoArgs,

@@ -19,7 +19,7 @@ const countHelp = `Count the messages that match all flags. You can send the com
 Messages are grouped by account. With --state failed or unknown, they are grouped by reason.
 
   ENDED      messages in a final state: DELIVERED, FAILED, UNKNOWN or cancelled
-  SHARE      DELIVERED as a share of the ended messages that were not cancelled
+  SHARE      DELIVERED as a share of the finalized messages that were not cancelled
   HANDSET_S  average seconds from acceptance to delivery, including any scheduled wait
 
 The formats csv and jsonl also have segments, cost, cancelled, free_segments and free_cost.` + cli.TimesHelp
@@ -36,7 +36,7 @@ func (f *countFlags) add(cmd *cobra.Command) {
 	cli.HTTPFlag(cmd, &f.node)
 	cli.FormatFlag(cmd, &f.format)
 	cmd.Flags().StringSliceVar(&f.by, "by", nil,
-		"columns to group by: account, template, sign, class, route, carrier, within (seconds to the phone), state, err, code, reason, minute, hour, day, month")
+		"columns to group by: account, template, sign, class, route, carrier, within (delivery latency in seconds), state, err, code, reason, minute, hour, day, month")
 }
 
 // NewCount returns the command "smppctl count".

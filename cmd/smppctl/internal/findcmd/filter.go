@@ -32,7 +32,7 @@ type filterFlags struct {
 func (f *filterFlags) add(cmd *cobra.Command) {
 	flag := func(value *string, name, usage string) { cmd.Flags().Var((*cli.NonEmpty)(value), name, usage) }
 	flag(&f.fields.Account, "account", "only messages of this system_id")
-	flag(&f.fields.Phone, "phone", `only messages to this number, whole or masked (138****8000); "-" reads standard input`)
+	flag(&f.fields.Phone, "phone", `only messages to this number, full or masked (138****8000); "-" reads standard input`)
 	flag(&f.fields.ID, "id", "only messages with this message_id, BizId, OutId or RequestId")
 	flag(&f.fields.Ref, "ref", "only messages with this ref of an HTTP request, such as an order number; searches all days")
 	flag(&f.fields.Template, "template", "only messages with this TemplateCode")
@@ -40,11 +40,11 @@ func (f *filterFlags) add(cmd *cobra.Command) {
 	flag(&f.fields.Class, "class", "only messages of this class")
 	flag(&f.fields.Route, "route", "only messages that used this route")
 	flag(&f.fields.State, "state", "only messages in this state: waiting, sent, delivered, failed, unknown, cancelled, or open (waiting or sent)")
-	flag(&f.fields.SamePhone, "same-phone", "only messages to the phone of the message with this message_id")
+	flag(&f.fields.SamePhone, "same-phone", "only messages to the recipient of the message with this message_id")
 	flag(&f.fields.Slower, "slower", "only delivered messages that took longer than this duration, such as 30s")
-	flag(&f.fields.Receipt, "receipt", "only messages with a receipt in this state: waiting, delivered, refused or expired")
-	flag(&f.fields.Err, "err", "only messages with this err in their receipt")
-	flag(&f.fields.Code, "code", "only messages that ended with this code of the provider or carrier")
+	flag(&f.fields.Receipt, "receipt", "only messages with a delivery receipt in this state: waiting, delivered, refused or expired")
+	flag(&f.fields.Err, "err", "only messages with this error code (err) in their delivery receipt")
+	flag(&f.fields.Code, "code", "only messages with this final code from the provider or carrier")
 	flag(&f.since, "since", "only messages accepted at this time or later (default: a period of 7 days)")
 	flag(&f.before, "before", "only messages accepted before this time")
 }

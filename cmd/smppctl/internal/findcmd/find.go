@@ -38,7 +38,7 @@ func NewFind() *cobra.Command {
 	var f findFlags
 	cmd := &cobra.Command{
 		Use:   "find [VALUE]",
-		Short: "Search the journal for messages, or export them",
+		Short: "Search the message history (journal), or export them",
 		Long: `List the messages that match all flags, newest first. You can send the command to any node.
 VALUE is a phone number, its last four digits, a message_id, a BizId or the ref of an HTTP request.
 Write a Msg_Id of CMPP as cmpp:ID, as for smppctl where.
@@ -85,9 +85,9 @@ Gaps in the journal are reported on standard error.` + cli.TimesHelp,
 	cli.HTTPFlag(cmd, &f.node)
 	cli.FormatFlag(cmd, &f.format)
 	cmd.Flags().UintVar(&f.limit, "limit", 0, "maximum number of messages; 0 means all (default: 100 in a table, otherwise all)")
-	cmd.Flags().BoolVar(&f.unmasked, "unmasked", false, "show whole phone numbers, and export stored texts; the node logs the request")
+	cmd.Flags().BoolVar(&f.unmasked, "unmasked", false, "show full phone numbers, and export stored texts; the node logs the request")
 	cmd.Flags().BoolVar(&f.steps, "steps", false, "add the processing steps of each message")
-	cmd.Flags().BoolVar(&f.follows, "follow", false, "print messages as they end, until Ctrl-C or --limit")
+	cmd.Flags().BoolVar(&f.follows, "follow", false, "print messages as they reach a final state, until Ctrl-C or --limit")
 	return cmd
 }
 

@@ -24,7 +24,7 @@ func NewForget() *cobra.Command {
 		Long: `Hide the messages, incoming messages and refused submits of a phone number on all nodes. With --now,
 also erase them from the journal. If that is not possible yet, for example for lack of disk space,
 the command says why and exits with 1, and the node tries again each minute.
-The number is also removed from all lists of dead numbers.
+The number is also removed from all lists of dead (nonexistent) numbers.
 Opt-outs and bills stay. Later messages are recorded as usual. This cannot be undone.
 
 The command counts the messages and asks for confirmation. With "-" as PHONE, it reads the number from
@@ -44,7 +44,7 @@ standard input, and needs --yes.`,
 		},
 	}
 	flags.add(cmd)
-	cmd.Flags().BoolVar(&req.Now, "now", false, "erase the records at once instead of at the end of their retention")
+	cmd.Flags().BoolVar(&req.Now, "now", false, "erase the records immediately instead of at the end of their retention")
 	return cmd
 }
 

@@ -29,8 +29,8 @@ func NewIncoming() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "incoming",
 		Short: "List the incoming messages that belong to no account",
-		Long: `List the incoming messages that belong to no ESME account, oldest first. They are kept for 72 hours.
-Opt-outs among these messages are already in force: see "smppctl optout list".`,
+		Long: `List the incoming (MO) messages that belong to no ESME account, oldest first. They are kept for 72
+hours. Opt-outs among these messages are already active: see "smppctl optout list".`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if limit < 1 {
@@ -48,7 +48,7 @@ Opt-outs among these messages are already in force: see "smppctl optout list".`,
 	}
 	cli.HTTPFlag(cmd, &node)
 	cmd.Flags().IntVar(&limit, "limit", 1000, "print at most this many messages")
-	cmd.Flags().BoolVar(&full, "unmasked", false, "show whole phone numbers and the texts")
+	cmd.Flags().BoolVar(&full, "unmasked", false, "show full phone numbers and the texts")
 	cmd.Flags().BoolVar(&asJSON, "json", false, "print JSON")
 	return cmd
 }

@@ -78,7 +78,7 @@ func newJournalBackup() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "backup DIR",
 		Short: "Copy the journal's changed days to a directory",
-		Long: `Copy the days that changed since the last backup to DIR. The files contain whole phone numbers,
+		Long: `Copy the days that changed since the last backup to DIR. The files contain full phone numbers,
 so they get mode 0600. Keep them on encrypted storage. The command never deletes old days.
 
 To restore, put a copy of DIR at journal/restore in a node's data directory.`,

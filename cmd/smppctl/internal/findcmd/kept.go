@@ -20,7 +20,7 @@ import (
 
 // NewKept returns the command "smppctl kept".
 func NewKept() *cobra.Command {
-	cmd := &cobra.Command{Use: "kept", Short: "List or discard the kept texts that still wait"}
+	cmd := &cobra.Command{Use: "kept", Short: "List or discard the pending kept messages"}
 	cmd.AddCommand(newKeptList(), newKeptDiscard())
 	return cmd
 }
@@ -30,9 +30,9 @@ func newKeptList() *cobra.Command {
 	q := adminapi.KeptQuery{Limit: math.MaxInt32}
 	cmd := f.Add(&cobra.Command{
 		Use:   "list ACCOUNT",
-		Short: "List an account's kept texts that still wait, by wording",
-		Long: `List the texts that keep_unmatched has kept and that still wait, by wording. Equal texts to one
-phone count once. To send those that have a template, use the console, or:
+		Short: "List an account's pending kept messages, by wording",
+		Long: `List the unmatched messages that keep_unmatched holds for resending, by wording. Identical messages to
+one recipient count once. To send those that have a template, use the console, or:
 
   smppctl resend --account ACCOUNT --err 031 --since 30d --copies`,
 		Args: cobra.ExactArgs(1), ValidArgsFunction: cli.FirstArgument(cli.CompleteName("account")),
@@ -49,7 +49,7 @@ phone count once. To send those that have a template, use the console, or:
 			return cmp.Or(say(cmd, "kept.unsent", list.Waiting, cli.TimeCell(list.LostAt)+" (UTC+8)"), printWordings(cmd, list.Wordings...))
 		},
 	})
-	cmd.Flags().BoolVar(&q.Unmasked, "unmasked", false, "show the wordings, and each text with its whole phone number; needs the role admin")
+	cmd.Flags().BoolVar(&q.Unmasked, "unmasked", false, "show the wordings, and each message with its full phone number; needs the role admin")
 	return cmd
 }
 
@@ -100,9 +100,9 @@ func newKeptDiscard() *cobra.Command {
 	var req adminapi.DiscardRequest
 	cmd := &cobra.Command{
 		Use:   "discard ACCOUNT WORDING",
-		Short: "Discard the kept texts of one wording",
-		Long: `Discard the kept texts of one wording, so that they are never sent. WORDING is its id in
-"smppctl kept list". Texts that were kept after that list stay. The command needs the role admin, shows
+		Short: "Discard the kept messages of one wording",
+		Long: `Discard the kept messages of one wording, so that they are never sent. WORDING is its id in "smppctl
+kept list". Messages kept after that listing are not affected. The command needs the role admin, shows
 the wording, and asks for confirmation.`,
 		Args: cobra.ExactArgs(2), ValidArgsFunction: cli.FirstArgument(cli.CompleteName("account")),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -129,7 +129,7 @@ the wording, and asks for confirmation.`,
 		},
 	}
 	f.add(cmd)
-	cmd.Flags().StringVar(&req.Reason, "reason", "", "why, for the audit log")
+	cmd.Flags().StringVar(&req.Reason, "reason", "", "reason, for the audit log")
 	return cmd
 }
 

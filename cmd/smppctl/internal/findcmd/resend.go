@@ -64,7 +64,7 @@ type repeatCommand struct {
 // NewResend returns the command "smppctl resend".
 func NewResend() *cobra.Command {
 	c := &repeatCommand{op: adminapi.ResendMessages, unit: cli.Noun("message")}
-	cmd := c.command("resend", "Send failed messages again", `Send failed messages again, as new messages without receipts. Their account needs keep_texts.
+	cmd := c.command("resend", "Send failed messages again", `Send failed messages again, as new messages without DLRs. Their account needs keep_texts.
 
 The command shows the count and the cost, and asks for confirmation. It skips one-time codes, cancelled
 messages, messages whose outcome is unknown, and numbers that are blocklisted or do not exist. It waits
@@ -77,7 +77,7 @@ for the account's limits. Each message is resent only once, so you can interrupt
 // NewRedeliver returns the command "smppctl redeliver".
 func NewRedeliver() *cobra.Command {
 	c := &repeatCommand{op: adminapi.RedeliverReceipts, unit: cli.Noun("receipt")}
-	return c.command("redeliver", "Deliver receipts again", `Put the receipts of the selected messages into their account's outbox again. No SMS is sent.
+	return c.command("redeliver", "Send delivery receipts again", `Put the delivery receipts of the selected messages into their account's outbox again. No SMS is sent.
 
 The command counts the receipts and asks for confirmation.`)
 }

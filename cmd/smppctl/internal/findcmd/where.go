@@ -41,7 +41,7 @@ func NewWhere() *cobra.Command {
 The leading zeros of the message_id are optional. The ref of an HTTP request works too.
 A phone number selects its newest message, unless a message has it as its id.
 Write a Msg_Id of CMPP as cmpp:ID, in decimal, as 16 hexadecimal digits, or as SMSGate's 22 digits.
-The decimal id of a receipt works too. If it is also a hexadecimal id, write it as receipt:ID.
+The decimal id of a delivery receipt works too. If it is also a hexadecimal id, write it as receipt:ID.
 
 Several messages can have one message_id: the destinations of a list, or messages with different
 id formats. The text then lists them in the form MESSAGE_ID.NUMBER, which selects one. The

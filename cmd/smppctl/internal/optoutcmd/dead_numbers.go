@@ -35,7 +35,7 @@ reported as nonexistent on three different days.`,
 	pf.StringVar(&f.account, "account", "", "the account's system_id")
 	_ = cmd.MarkPersistentFlagRequired("account")
 	list := &cobra.Command{Use: "list --account ACCOUNT", Short: "List the refused phone numbers", Args: cobra.NoArgs, RunE: f.list}
-	list.Flags().BoolVar(&f.full, "unmasked", false, "show whole phone numbers")
+	list.Flags().BoolVar(&f.full, "unmasked", false, "show full phone numbers")
 	cli.FormatFlag(list, &f.format)
 	cmd.AddCommand(list, &cobra.Command{Use: "remove PHONE... --account ACCOUNT", Short: "Allow phone numbers again", Args: cobra.RangeArgs(1, 100), RunE: f.remove})
 	return cmd

@@ -49,14 +49,14 @@ not sent, and its receipt has err:107.`,
 		Args:  cobra.NoArgs,
 		RunE:  func(cmd *cobra.Command, _ []string) error { return f.list(cmd.Context(), cmd.OutOrStdout()) },
 	}
-	list.Flags().BoolVar(&f.full, "unmasked", false, "show whole phone numbers")
+	list.Flags().BoolVar(&f.full, "unmasked", false, "show full phone numbers")
 	cli.FormatFlag(list, &f.format)
 	cmd.AddCommand(list,
 		&cobra.Command{
 			Use:   "add PHONE... --account ACCOUNT",
 			Short: "Add phone numbers to the opt-out list",
 			Long: `Add phone numbers to the opt-out list. The list stops only the classes in the account's
-opt_out.classes. By default, one-time codes and notices are still sent.`,
+opt_out.classes. By default, one-time codes (OTPs) and notifications are still sent.`,
 			Args: cobra.MinimumNArgs(1),
 			RunE: func(cmd *cobra.Command, args []string) error { return f.set(cmd, adminapi.OptOutRequest{Add: args}) },
 		},

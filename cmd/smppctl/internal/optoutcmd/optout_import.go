@@ -28,7 +28,7 @@ func newOptOutImport(f *optOutFlags) *cobra.Command {
 The command finds the column with the numbers and prints a summary on standard error.
 A # at the start of a line or after a number begins a comment.
 
-If a number is damaged, or the column or sheet is ambiguous, the error names the place and nothing
+If a number is damaged, or the column or sheet is ambiguous, the error reports its location and nothing
 is imported.`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {

@@ -26,9 +26,9 @@ func NewCancel() *cobra.Command {
 		Long: `Cancel the messages of an ESME account that wait to be sent or wait for their remaining parts.
 Use --template, --class, --route and --before to select only some of them.
 
-The command counts the messages and asks for confirmation, unless you give --yes. It does not cancel
-messages that arrive after the count or that are already being sent. ESMEs get the receipts that they
-requested, as after cancel_sm.
+The command counts the messages and asks for confirmation, unless you pass --yes. It does not cancel
+messages that arrive after the count or that are already being sent. ESMEs get the delivery receipts
+that they requested, as after cancel_sm.
 
 To keep new messages from being sent, pause the account first.
 

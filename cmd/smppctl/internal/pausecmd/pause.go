@@ -44,9 +44,9 @@ To change the mode of a pause, run the command again.
 A phone number prefix is paused for one account. Write its NAME like shop:+234 or shop:+86170.
 With --refuse, submits to the prefix get ESME_RSUBMITFAIL.
 
-"pause all" stops all sending. It exits with 1 if a node did not answer. It needs no majority, but a
-node refuses it until it has had one since its start: then ask another node.
-Without a majority, or below cluster version 8, the pause is not stored, and the command says so.
+"pause all" stops all sending. It exits with 1 if a node did not respond. It needs no quorum, but a
+node that has not had quorum since it started refuses it: use another node.
+Without quorum, or below cluster version 8, the pause is not stored, and the command says so.
 A node that restarts then keeps the pause only if it reaches a paused node.`,
 		Args: allOrKindAndName,
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -81,15 +81,15 @@ func NewResume() *cobra.Command {
 	var node adminapi.Client
 	cmd := &cobra.Command{
 		Use:   "resume " + Arguments,
-		Short: "End the pause of all sending, or of an account, template, route or prefix",
-		Long: `Resume sending for a paused account, template, route or prefix. This also ends the pause that a
+		Short: "Resume all sending, or an account, a template, a route or a prefix",
+		Long: `Resume sending for a paused account, template, route or prefix. This also lifts the pause that a
 limited user has set on the account.
 
 A first campaign to a country looks like SMS pumping. Announce it beforehand with --expect and a
 NAME like shop:+852. The prefix must be a country code, and need not be paused.
 
-"resume all" ends only the pause of "pause all". It exits with 1 if a node did not answer.
-A stored pause can end only while the cluster has a majority.`,
+"resume all" lifts only the pause of "pause all". It exits with 1 if a node did not respond.
+A stored pause can be lifted only while the cluster has quorum.`,
 		Args: allOrKindAndName,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if isAll(args) {
@@ -146,7 +146,7 @@ func NewPauses() *cobra.Command {
 		Long: `List the paused accounts, templates, routes and prefixes, with the start, author and reason of each pause.
 The row of the kind "all" is the stored pause of "smppctl pause all".
 WAITING is the number of unsent messages of a paused account. An account has two rows if an operator
-of all accounts and a limited user have both paused it. The first row is in force.`,
+of all accounts and a limited user have both paused it. The first row takes effect.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return cli.Show(cmd, f, adminapi.ListBrakes, cli.InLanguage(cmd, printPauses), nil)

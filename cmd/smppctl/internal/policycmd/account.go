@@ -113,13 +113,13 @@ func printTodos(cmd *cobra.Command, change adminapi.PolicyChange) {
 
 // settingNames has the short names of settings. They are also the flags of "account add".
 var settingNames = []struct{ name, key, usage string }{
-	{"rate", "rate", "allow `N` messages per second (default: no limit)"},
+	{"rate", "rate", "limit throughput to `N` messages per second (default: no limit)"},
 	{"quota", "daily_quota", "allow `N` messages per day (default: no limit)"},
 	{"from", "bind.from", "the client's `addresses` or networks (default: any)"},
 	{"template", "templates", "the `TemplateCodes` that the account may use (default: all)"},
-	{"sign", "sign_name", "the `signature` for texts without one, or none (default: the one that the other accounts use)"},
+	{"sign", "sign_name", "the `signature` for messages without one, or none (default: the one that the other accounts use)"},
 	{"alphabet", "default_alphabet", "the `alphabet` of data_coding 0: gsm (default), ascii, latin1, utf8 or gbk"},
-	{"cmpp-version", "cmpp_version", "the `version` of a CMPP client that names a wrong one: 2 or 3"},
+	{"cmpp-version", "cmpp_version", "the `version` of a CMPP client that reports the wrong one: 2 or 3"},
 }
 
 // settingValues has the fixed values of settings, for completion.
@@ -184,12 +184,12 @@ func newAccountAdd() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "add NAME",
 		Short: "Add an account, and print its password once",
-		Long: `Add an account to the policy in force, and print its random password once. With --password, the
+		Long: `Add an account to the active policy, and print its random password once. With --password, the
 account gets the password that its client already has.
 
 For SMPP, the command asks whether the account sends only to the mainland. If so, it writes
 "ton_1: national", so that mainland numbers with TON 1 and without 86 are accepted. With --yes, the
-answer is yes unless a template of the account goes abroad. On a terminal, the command also asks for
+answer is yes unless the account has an international template. On a terminal, the command also asks for
 the signature if there are several.
 
 A CMPP account needs the role admin. It gets a random secret, or with --secret the client's old one.`,
@@ -274,8 +274,8 @@ func newAccountPassword() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "password SYSTEM_ID",
 		Short: "Change an account's password without an outage",
-		Long: `Make a new password and print it once. The old one works until you repeat the command with --finish.
-"smppctl accounts SYSTEM_ID" names the sessions that still use it, and its last use. --finish asks if
+		Long: `Generate a new password and print it once. The old one works until you rerun the command with --finish.
+"smppctl accounts SYSTEM_ID" lists the sessions that still use it, and its last use. --finish asks if
 there are such sessions, or if a client has used it in the last ten minutes.`,
 		Example: "  smppctl account password crm\n  smppctl account password crm --finish",
 		Args:    cobra.ExactArgs(1),
@@ -308,9 +308,9 @@ there are such sessions, or if a client has used it in the last ten minutes.`,
 		},
 	}
 	f.Add(cmd)
-	cmd.Flags().BoolVar(&finish, "finish", false, "end the old password")
+	cmd.Flags().BoolVar(&finish, "finish", false, "revoke the old password")
 	cmd.Flags().BoolVar(&again, "again", false, "replace a new password that was lost; the old one keeps working")
-	cmd.Flags().BoolVar(&existing, "password", false, "read the new password from standard input, instead of making one")
+	cmd.Flags().BoolVar(&existing, "password", false, "read the new password from standard input, instead of generating one")
 	cmd.MarkFlagsMutuallyExclusive("finish", "again")
 	cmd.MarkFlagsMutuallyExclusive("finish", "password")
 	return cmd
@@ -356,9 +356,9 @@ func newAccountSet() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "set SYSTEM_ID KEY=VALUE...",
 		Short: "Change the limits and other settings of an account",
-		Long: `Change keys of an account in the policy in force. The other lines of the policy stay as they are.
+		Long: `Change the settings of an account in the active policy. The other lines of the policy stay as they are.
 
-KEY is a key of an account, such as rate, daily_quota, budget.month, bind.from, default_alphabet,
+KEY is an account setting, such as rate, daily_quota, budget.month, bind.from, default_alphabet,
 templates or webhook. The flags of "account add" work as short names: quota, from, template, sign and
 alphabet. Commas separate the entries of a list, and the new list replaces the old one. An empty
 value restores the default. For system_id, password hashes and default_msg_ids, edit the policy.`,
@@ -386,6 +386,6 @@ value restores the default. For system_id, password hashes and default_msg_ids, 
 		ValidArgsFunction: completeSettings,
 	}
 	f.Add(cmd)
-	cmd.Flags().BoolVar(&f.EndWaiting, "end-waiting", false, "apply the change even if waiting messages end undelivered")
+	cmd.Flags().BoolVar(&f.EndWaiting, "end-waiting", false, "apply the change even if queued messages will not be delivered")
 	return cmd
 }

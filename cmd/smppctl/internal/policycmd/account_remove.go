@@ -21,9 +21,9 @@ func newAccountRemove() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "remove SYSTEM_ID",
 		Short: "Remove an account",
-		Long: `Remove an account from the policy in force, after a question. Its sessions end, and its own caps
-and dialects go with it. Its records, keys, pauses and opt-outs stay under its name.
-"smppctl policy rollback" brings it back.`,
+		Long: `Remove an account from the active policy, after confirmation. Its sessions are closed, and its own caps
+and dialects are removed. Its records, keys, pauses and opt-outs stay under its name.
+"smppctl policy rollback" restores it.`,
 		Example: "  smppctl account remove crm",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -43,7 +43,7 @@ and dialects go with it. Its records, keys, pauses and opt-outs stay under its n
 		ValidArgsFunction: cli.FirstArgument(cli.CompleteName("account")),
 	}
 	f.Add(cmd)
-	cmd.Flags().BoolVar(&f.EndWaiting, "end-waiting", false, "remove the account even if its waiting messages end undelivered")
+	cmd.Flags().BoolVar(&f.EndWaiting, "end-waiting", false, "remove the account even if its queued messages will not be delivered")
 	return cmd
 }
 

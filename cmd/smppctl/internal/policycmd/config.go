@@ -20,7 +20,7 @@ func NewConfig() *cobra.Command {
 		Use:   "check FILE",
 		Short: "Check a node's configuration, policy, keys and certificates",
 		Long: `Read a node's configuration, policy, keys and certificates as a starting node does, and report the
-errors. A warning names each part that can be checked only in the service's environment.
+errors. A warning reports each part that can be checked only in the service's environment.
 
 The command does not touch ports or the data directory, so the node may be running.`,
 		Args: cobra.ExactArgs(1),

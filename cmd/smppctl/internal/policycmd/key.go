@@ -48,7 +48,7 @@ The secret cannot be shown again. The previous secret stays valid for 24 hours.`
 		},
 	}
 	cli.HTTPFlag(cmd, &node)
-	cmd.Flags().BoolVar(&in.Now, "now", false, "end the previous secrets immediately")
+	cmd.Flags().BoolVar(&in.Now, "now", false, "revoke the previous secrets immediately")
 	return cmd
 }
 

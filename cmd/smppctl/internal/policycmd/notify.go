@@ -14,9 +14,9 @@ func NewNotify() *cobra.Command {
 	var f EditFlags
 	test := &cobra.Command{
 		Use:   "test",
-		Short: "Post a test to the chat group",
-		Long: `Let the node post a test to the robot in its notify.url_file.
-Any node can become the leader and post problems, so test each node of a cluster.`,
+		Short: "Send a test notification to the chat group",
+		Long: `Make the node send a test notification to the bot in its notify.url_file.
+Any node can become the leader and report problems, so test each node of a cluster.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if _, err := adminapi.TestNotification.Call(cmd.Context(), f.Node, adminapi.Empty{}, nil); err != nil {
@@ -27,7 +27,7 @@ Any node can become the leader and post problems, so test each node of a cluster
 		},
 	}
 	f.addNodeFlags(test)
-	cmd := &cobra.Command{Use: "notify", Short: "Test the posts to the chat group"}
+	cmd := &cobra.Command{Use: "notify", Short: "Test chat group notifications"}
 	cmd.AddCommand(test)
 	return cmd
 }

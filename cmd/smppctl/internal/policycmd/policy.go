@@ -84,7 +84,7 @@ func (e fileError) Phrase() (format string, args []any) { return "%s: %w", []any
 // PolicyOrInForceFlag adds --policy to a command that only reads a policy.
 func PolicyOrInForceFlag(cmd *cobra.Command, path *string) {
 	// An unset shell variable must not select the policy in force.
-	cmd.Flags().Var((*cli.NonEmpty)(path), "policy", "the policy file (default: the policy in force)")
+	cmd.Flags().Var((*cli.NonEmpty)(path), "policy", "the policy file (default: the active policy)")
 }
 
 // LoadPolicyOrInForce is like loadPolicy, but fetches the policy in force if path is empty.

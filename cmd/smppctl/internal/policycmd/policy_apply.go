@@ -37,19 +37,19 @@ func newPolicyApply() *cobra.Command {
 		Long: `Check a policy and show how it differs from the current policy. After you confirm, apply it to all
 nodes. You can send the command to any node. The diff shows a number in place of each password hash.
 
-If the file begins with the version line of "policy show", that version must still be in force.
+If the file begins with the version line of "policy show", that version must still be active.
 The command then updates the line. Without that line, it warns of each earlier change that the file undoes.
 
 Exit codes:
   0  The policy was applied, or there was nothing to change.
   1  The policy was refused, or the command failed.
-  3  The policy was changed in the meantime, for example by a rollback, a trial or another person.`,
+  3  The policy was changed in the meantime, for example by a rollback, a canary rollout or another person.`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error { return f.run(cmd, args[0]) },
 	}
 	f.add(cmd)
-	cmd.Flags().StringVar(&f.request.First, "first", "", "try the change with this account first, and undo it if too many messages fail")
-	cmd.Flags().StringVar(&f.request.For, "for", "", "duration of the trial with --first (default 10m)")
+	cmd.Flags().StringVar(&f.request.First, "first", "", "canary rollout: apply the change to this account first, and roll it back if too many messages fail")
+	cmd.Flags().StringVar(&f.request.For, "for", "", "duration of the canary rollout with --first (default 10m)")
 	return cmd
 }
 
@@ -58,7 +58,7 @@ func newPolicyRollback() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "rollback [VERSION]",
 		Short: "Restore an older policy as a new version",
-		Long: `Restore an older policy as a new version. The default is the version before the one in force.
+		Long: `Restore an older policy as a new version. The default is the version before the active one.
 The checks and exit codes are those of "policy apply".`,
 		Args: cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -90,7 +90,7 @@ func (f *applyFlags) add(cmd *cobra.Command) {
 	cmd.Flags().BoolVar(&f.yes, "yes", false, "do not ask for confirmation")
 	cmd.Flags().BoolVar(&f.dryRun, "dry-run", false, "check and show the difference, but change nothing")
 	cmd.Flags().StringVar(&f.request.Reason, "reason", "", "reason for the change, shown in the history")
-	cmd.Flags().BoolVar(&f.request.EndWaiting, "end-waiting", false, "apply the change even if waiting messages end undelivered")
+	cmd.Flags().BoolVar(&f.request.EndWaiting, "end-waiting", false, "apply the change even if queued messages will not be delivered")
 }
 
 func (f *applyFlags) run(cmd *cobra.Command, path string) error {

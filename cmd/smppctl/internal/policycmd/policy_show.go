@@ -26,7 +26,7 @@ func newPolicyShow() *cobra.Command {
 	var node adminapi.Client
 	cmd := &cobra.Command{
 		Use:   "show [VERSION]",
-		Short: "Print the policy in force, or an older version",
+		Short: "Print the active policy, or an older version",
 		Args:  cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			p, err := FetchPolicy(cmd.Context(), node, args)
@@ -99,7 +99,7 @@ func newPolicyDiff() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "diff [OLD] NEW",
 		Short: "Compare two policies",
-		Long: `Compare two policies. OLD and NEW are version numbers or files. The default for OLD is the policy in force.
+		Long: `Compare two policies. OLD and NEW are version numbers or files. The default for OLD is the active policy.
 The exit code is 0 if they are equal, 1 if they differ, and 2 after an error.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			for _, arg := range args {

@@ -49,8 +49,8 @@ func newPriceSet() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "set CLASS=PRICE...",
 		Short: "Set the price of one segment in classes",
-		Long: `Set the "cost" of classes in the policy in force. An empty value removes a price.
-Messages keep the price that was in force when they were accepted.`,
+		Long: `Set the "cost" of classes in the active policy. An empty value removes a price.
+Messages keep the price that applied when they were accepted.`,
 		Example: "  smppctl price set otp=0.045 notice=0.045 promotion=0.055",
 		Args:    cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {

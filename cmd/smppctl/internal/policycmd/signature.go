@@ -13,10 +13,10 @@ func NewSignature() *cobra.Command {
 	var accounts []string
 	add := &cobra.Command{
 		Use:   "add NAME",
-		Short: "Add an approved signature to the policy in force",
-		Long: `Add a signature that Alibaba Cloud has approved to the policy in force.
-Accounts without a list of signatures can use it at once. Name the other accounts with --account.
-"smppctl account set SYSTEM_ID sign=NAME" makes it the signature for texts without one.
+		Short: "Add an approved signature to the active policy",
+		Long: `Add a signature that Alibaba Cloud has approved to the active policy.
+Accounts without a list of signatures can use it immediately. Specify the other accounts with --account.
+"smppctl account set SYSTEM_ID sign=NAME" makes it the signature for messages without one.
 If the signature must be added to a route's list too, the command needs the role admin.`,
 		Example: "  smppctl signature add 青禾体检",
 		Args:    cobra.ExactArgs(1),

@@ -32,10 +32,11 @@ func NewSend() *cobra.Command {
 	var f sendFlags
 	cmd := &cobra.Command{
 		Use:   "send --account SYSTEM_ID (--phone PHONE --text TEXT | --list FILE)",
-		Short: "Send one message as an ESME and wait for its receipt, or send a list",
-		Long: `Send one message as an ESME and wait for its receipt. The command binds as a transceiver and submits
-the text, in parts if it is long. It prints each submit_sm_resp and deliver_sm, and then unbinds.
-If the text is refused, the command queries the node's admin listener (--http) for the reason.
+		Short: "Send one message as an ESME and wait for its delivery receipt, or send in bulk",
+		Long: `Send one message as an ESME and wait for its delivery receipt (DLR). The command binds as a
+transceiver and submits the text, as concatenated parts if it is long. It prints each submit_sm_resp
+and deliver_sm, and then unbinds. If the message is refused, the command queries the node's admin
+listener (--http) for the reason.
 
 The exit code is 0 only if every part was delivered (DELIVRD). With --wait 0s, the command requests
 no receipt and succeeds when the message is accepted.

@@ -17,10 +17,10 @@ import (
 const listHelp = `
 
 With --list, the command sends --template or --text to each line of a CSV or .xlsx file, through the
-HTTP API. Columns fill the variables; --text names them as ${HEADER}. The command shows three examples
-and the cost, and asks before it sends. Run the same command to continue after an interruption: no
-number gets a second message until you name a new --round. Failed lines go to NAME.failed.csv.
-The exit code is 0 if the node has accepted all lines.`
+HTTP API. Columns fill the variables; --text refers to them as ${HEADER}. The command shows three
+examples and the cost, and asks before it sends. Run the same command to continue after an
+interruption: no number gets a second message until you specify a new --round. Failed lines go to
+NAME.failed.csv. The exit code is 0 if the node has accepted all lines.`
 
 type listFlags struct {
 	sendlist.Options
@@ -40,7 +40,7 @@ func addListMode(cmd *cobra.Command, send *sendFlags) {
 	flags.StringVar(&f.Sheet, "sheet", "", "list: name of the workbook's sheet")
 	flags.StringVar(&f.Round, "round", "", "list: a new name sends to all numbers again (default: continue the latest round)")
 	flags.StringVar(&f.Progress, "progress", "", "list: progress file (default: NAME.progress next to the list)")
-	flags.BoolVar(&f.EachLine, "each-line", false, "list: allow different texts to the same number")
+	flags.BoolVar(&f.EachLine, "each-line", false, "list: allow different messages to the same number")
 	flags.BoolVar(&f.yes, "yes", false, "list: send without asking")
 	flags.BoolVar(&f.dryRun, "dry-run", false, "list: show the examples and the cost, and send nothing")
 	for _, name := range []string{"list", "api", "template", "sign", "var", "column", "sheet", "round", "progress", "each-line", "yes", "dry-run"} {

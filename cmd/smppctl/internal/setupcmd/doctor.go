@@ -25,7 +25,7 @@ const ServiceConfig = runas.ServiceConfig
 const doctorTimeout = 5 * time.Second
 
 const doctorHelp = `Check configuration, clock, ports, certificates, keys, DNS, endpoints, disk and file limit.
-Compare the policy file with the policy in force, and the templates with their approved texts.
+Compare the policy file with the active policy, and the templates with their approved texts.
 Each problem comes with advice. The node may be running or not. Only --send sends an SMS.
 
 FILE defaults to ` + ServiceConfig + `. If CREDENTIALS_DIRECTORY is not set,

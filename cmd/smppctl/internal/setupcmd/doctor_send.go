@@ -36,13 +36,13 @@ var trialFlags = []string{"template", "params", "sign", "route", "yes", "dry-run
 
 func (s *sendTrial) addFlags(cmd *cobra.Command) {
 	f := cmd.Flags()
-	f.Var((*cli.NonEmpty)(&s.phone), "send", "try the bridge's assumptions about Alibaba Cloud, with at most three real SMS to this phone")
-	f.StringVar(&s.template, "template", "", "with --send: the template's code (default: a notice of the policy)")
+	f.Var((*cli.NonEmpty)(&s.phone), "send", "try the bridge's assumptions about Alibaba Cloud, with at most three real SMS to this number")
+	f.StringVar(&s.template, "template", "", "with --send: the template's code (default: a notification template in the policy)")
 	f.StringVar(&s.params, "params", "", `with --send: the values of the template's variables, such as {"code":"123456"}`)
 	f.StringVar(&s.sign, "sign", "", "with --send: the signature (default: the first account's)")
 	f.StringVar(&s.route, "route", "", "with --send: the route (default: the first to Alibaba Cloud)")
 	f.BoolVar(&s.yes, "yes", false, "with --send: ask no questions")
-	f.BoolVar(&s.dryRun, "dry-run", false, "with --send: name the message and the cost, but send nothing")
+	f.BoolVar(&s.dryRun, "dry-run", false, "with --send: show the message and the cost, but send nothing")
 	cmd.MarkFlagsMutuallyExclusive("send", "offline")
 }
 

@@ -26,7 +26,7 @@ func NewImport() *cobra.Command {
 		Short: "Convert a configuration of Kannel or Jasmin into a policy",
 		Long: `Convert a configuration of Kannel or Jasmin into a policy.
 
-Users become accounts, and SMPP message centres become routes. A report on standard error lists
+Users become accounts, and upstream SMSCs become routes. A report on standard error lists
 every other setting with its file and line. The command prints no password, overwrites no file,
 and does not change a running cluster.`,
 		Example: "  smppctl import /etc/kannel/kannel.conf -o policy.yaml --credentials logins\n" +
@@ -36,7 +36,7 @@ and does not change a running cluster.`,
 	}
 	flags := cmd.Flags()
 	flags.StringVarP(&f.output, "output", "o", "", "new file for the policy; default: standard output")
-	flags.StringVar(&f.credentials, "credentials", "", "directory for the login files of the old message centres")
+	flags.StringVar(&f.credentials, "credentials", "", "directory for the login files of the upstream SMSCs")
 	flags.StringVar(&f.passwords, "passwords", "", "file with a user name and a password on each line")
 	flags.BoolVar(&f.allowSMPP, "allow-smpp", false, "let Kannel's HTTP users (sendsms-user) also bind with SMPP")
 	flags.BoolVar(&f.strict, "strict", false, "fail and write nothing if the policy allows more than the old gateway")

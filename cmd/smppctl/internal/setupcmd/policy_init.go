@@ -85,7 +85,7 @@ ALIBABA_CLOUD_ACCESS_KEY_ID and ALIBABA_CLOUD_ACCESS_KEY_SECRET. The command nee
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return f.run(cmd) },
 	}
-	cmd.Flags().StringVar(&f.config, "config", "", "a node's configuration file, which names the credentials")
+	cmd.Flags().StringVar(&f.config, "config", "", "a node's configuration file, which specifies the credentials")
 	f.addFlags(cmd)
 	return cmd
 }

@@ -47,11 +47,11 @@ func newTemplateList() *cobra.Command {
 		Long: `List the templates and signatures of the cloud accounts in the current policy.
 You can send the command to any node.
 
-STATE is the result of Alibaba Cloud's audit: approved (in a pipe: passed), pending, rejected or
-withdrawn. "absent" means that the policy names the entry but the cloud account lacks it.
+STATE is the result of Alibaba Cloud's review: approved (in a pipe: passed), pending, rejected or
+withdrawn. "absent" means that the policy lists the entry but the cloud account lacks it.
 "differs from the policy" means that the policy has a different text.
 
-Only approved entries are used for sending. The policy key "sync" controls this check.
+Only approved entries are used for sending. The policy setting "sync" controls this check.
 
 A second table shows each signature's registration at the three carriers. A carrier blocks messages
 while the state is pending, not_submitted, refused or lapsed.`,

@@ -30,27 +30,27 @@ func newCoverage() *cobra.Command {
 	var f coverageFlags
 	cmd := &cobra.Command{
 		Use:   "coverage [--policy FILE] TEXTS",
-		Short: "Count the texts in a file that match a template, and explain the others",
-		Long: `Match real texts against the templates of a policy, and count the matches of each template.
-TEXTS is a file, or "-" for standard input. It can have one text per line, or be a log of Kannel or
+		Short: "Count the messages in a file that match a template, and explain the others",
+		Long: `Match real messages against the templates of a policy, and count the matches of each template.
+TEXTS is a file, or "-" for standard input. It can have one message per line, or be a log of Kannel or
 Jasmin, an SMPP capture, a CSV file or an .xlsx file. The format, gzip compression and the encoding
 (UTF-8, UTF-16 or GB18030) are detected.
 
-Refused texts are listed with the reason, the nearest template and the first difference. They are
+Refused messages are listed with the reason, the nearest template and the first difference. They are
 grouped by shape, which hides their content: a run of digits becomes 9, a run of letters becomes a,
-and a run of Chinese characters becomes 字. --show also prints one real text of each group.
+and a run of Chinese characters becomes 字. --show also prints one real message of each group.
 
-The command exits with 1 if fewer than --least percent of the texts match.`,
+The command exits with 1 if fewer than --least percent of the messages match.`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error { return runCoverage(cmd, f, args[0]) },
 	}
 	policycmd.PolicyOrInForceFlag(cmd, &f.Policy)
 	cli.HTTPFlag(cmd, &f.Node)
-	cmd.Flags().StringVar(&f.Sign, "sign", "", "SignName for texts without a signature")
+	cmd.Flags().StringVar(&f.Sign, "sign", "", "SignName for messages without a signature")
 	cmd.Flags().StringVar(&f.Account, "account", "", "use the templates, signatures and sign_name of this system_id")
-	cmd.Flags().BoolVar(&f.show, "show", false, "print one real text of each shape")
+	cmd.Flags().BoolVar(&f.show, "show", false, "print one real message of each shape")
 	f.source.AddFlags(cmd.Flags())
-	cmd.Flags().Float64Var(&f.least, "least", 0, "minimum percentage of texts that must match")
+	cmd.Flags().Float64Var(&f.least, "least", 0, "minimum percentage of messages that must match")
 	cmd.Flags().IntVar(&f.shapes, "shapes", 50, "maximum number of shapes to print, the most frequent first")
 	return cmd
 }

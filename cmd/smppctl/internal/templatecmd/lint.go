@@ -40,15 +40,15 @@ The command warns about:
   - two templates that match a text equally well
   - a template that is never used, because another template wins for all its texts
   - two variables with no fixed text between them
-  - a promotion without the opt-out notice
-  - a one-time code in a notice or a promotion
+  - a promotional message without the opt-out notice
+  - a one-time code (OTP) in a notification or a promotional message
   - a text that is too long, or is in curly quotes
   - a counterpart at another provider whose variables differ
 
 An overlap counts only if one account may use both templates. The check uses sample texts, so it may
 miss an overlap that needs unusual values.
 
-The command also applies the rules of Alibaba Cloud's audit, unless you give --audit-rules=false.
+The command also applies the rules of Alibaba Cloud's review, unless you pass --audit-rules=false.
 These rules warn about:
   - forbidden brackets and marks, traditional characters and typographic quotes
   - a template that has only variables, or has {x} without $
@@ -79,7 +79,7 @@ func (f *lintFlags) register(cmd *cobra.Command) {
 	cmd.MarkFlagsMutuallyExclusive("policy", "drafts")
 	cmd.Flags().StringVar(&f.catalog, "catalog", "", "compare with the saved output of smppctl template list --json")
 	cmd.Flags().BoolVar(&f.ask, "ask", false, "compare with the Alibaba Cloud templates that the node at --http knows")
-	cmd.Flags().BoolVar(&f.auditRules, "audit-rules", true, "check the wording against the rules of Alibaba Cloud's audit")
+	cmd.Flags().BoolVar(&f.auditRules, "audit-rules", true, "check the wording against the rules of Alibaba Cloud's review")
 	cli.HTTPFlag(cmd, &f.node)
 }
 

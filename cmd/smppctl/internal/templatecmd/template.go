@@ -6,7 +6,7 @@ import "github.com/spf13/cobra"
 
 // NewTemplate returns the command "smppctl template".
 func NewTemplate() *cobra.Command {
-	command := &cobra.Command{Use: "template", Short: "List, add and check templates, and match texts against them"}
+	command := &cobra.Command{Use: "template", Short: "List, add and check templates, and match messages against them"}
 	command.AddCommand(newExplain(), newLint(), newCoverage(), newTemplateList(), newPull(), newTemplateAdd())
 	command.AddCommand(newTemplateDraft(), newTemplateReview(), newTemplateAdopt())
 	command.AddCommand(newTemplateFile(), newTemplateFollow())

@@ -17,9 +17,9 @@ func newTemplateAdd() *cobra.Command {
 	var accounts []string
 	cmd := &cobra.Command{
 		Use:   "add CODE",
-		Short: "Add an approved template to the policy in force",
-		Long: `Add a template that Alibaba Cloud has approved to the policy in force, with its text and class.
-Accounts without a list of templates can use it at once. Name the other accounts with --account.`,
+		Short: "Add an approved template to the active policy",
+		Long: `Add a template that Alibaba Cloud has approved to the active policy, with its text and class.
+Accounts without a list of templates can use it immediately. Specify the other accounts with --account.`,
 		Example: "  smppctl template add SMS_480010003 --account crm",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {

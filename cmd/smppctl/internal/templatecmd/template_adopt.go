@@ -35,10 +35,10 @@ func newTemplateAdopt() *cobra.Command {
 	var f adoptFlags
 	cmd := &cobra.Command{
 		Use:   "adopt [DRAFTS]",
-		Short: "Add the approved drafts to the policy in force, or to a file",
-		Long: `Add the approved templates and signatures in the file DRAFTS (default drafts.yaml) to the policy in
-force. With --policy, the command changes a policy file or directory instead, and needs no node.
-Comments and existing entries stay, so you can repeat the command after each approval.
+		Short: "Add the approved drafts to the active policy, or to a file",
+		Long: `Add the approved templates and signatures in the file DRAFTS (default drafts.yaml) to the active
+policy. With --policy, the command changes a policy file or directory instead, and needs no node.
+Comments and existing entries stay, so you can rerun the command after each approval.
 
 The command also prints the lint findings and the coverage. Warnings do not change the exit code.
 An invalid policy is never written.
@@ -50,14 +50,14 @@ and --route, and for the only account and the only Alibaba Cloud route of a poli
 	}
 	f.Add(cmd)
 	cmd.PreRunE = nil // Only the report of a node needs a known language.
-	cmd.Flags().Var((*cli.NonEmpty)(&f.policy), "policy", "change this policy file or directory instead of the policy in force")
+	cmd.Flags().Var((*cli.NonEmpty)(&f.policy), "policy", "change this policy file or directory instead of the active policy")
 	cmd.MarkFlagsMutuallyExclusive("policy", "http")
 	cmd.MarkFlagsMutuallyExclusive("policy", "reason")
 	cmd.Flags().StringArrayVar(&f.Accounts, "account", nil, "extend the lists of this system_id; can be repeated")
 	cmd.Flags().StringArrayVar(&f.Routes, "route", nil, "extend the lists of this route; can be repeated")
-	cmd.Flags().StringVar(&f.texts, "texts", "", "log, capture or export with texts for the coverage (default: the samples of the drafts)")
+	cmd.Flags().StringVar(&f.texts, "texts", "", "log, capture or export with messages for the coverage (default: the samples of the drafts)")
 	f.source.AddFlags(cmd.Flags())
-	cmd.Flags().BoolVar(&f.show, "show", false, "with --texts: print real examples of the texts that do not match")
+	cmd.Flags().BoolVar(&f.show, "show", false, "with --texts: print real examples of the messages that do not match")
 	cmd.Flags().BoolVar(&f.Rehearsal, "rehearsal", false, "accept the simulator's template codes (only for a test policy)")
 	return cmd
 }

@@ -34,14 +34,14 @@ func newTemplateDraft() *cobra.Command {
 	var f draftFlags
 	cmd := &cobra.Command{
 		Use:   "draft [FILE...]",
-		Short: "Propose templates for the texts in logs, captures or exports",
-		Long: `Derive new templates from real texts. The result is a drafts file for "template review".
+		Short: "Propose templates for the messages in logs, captures or exports",
+		Long: `Derive new templates from real messages. The result is a drafts file for "template review".
 FILE is a log of Kannel or Jasmin, an SMPP capture, an export, or "-" for standard input.
-"--from node" reads the texts that a running node could not match. A node keeps these texts only
-for accounts that have the key "learn" in the policy.
+"--from node" reads the messages that a running node could not match. A node keeps these messages only
+for accounts that have the setting "learn" in the policy.
 
 If the drafts file exists, its drafts and decisions stay unchanged. The command only adds drafts for
-texts that the file does not cover.
+messages that the file does not cover.
 
 If a node is reachable, the output also shows whether Alibaba Cloud and the carriers have approved
 each SMS signature (sender name).`,
@@ -52,10 +52,10 @@ each SMS signature (sender name).`,
 	cmd.Flag("from").Usage += `; "node" reads from a node instead`
 	cli.HTTPFlag(cmd, &f.node)
 	cmd.Flags().StringVarP(&f.output, "output", "o", "drafts.yaml", "drafts file to create or extend")
-	cmd.Flags().StringVar(&f.rest, "rest", "", "write the texts that match no draft to this file, one per line")
-	cmd.Flags().StringVar(&f.account, "account", "", "with --from node, read only the texts of this system_id")
+	cmd.Flags().StringVar(&f.rest, "rest", "", "write the messages that match no draft to this file, one per line")
+	cmd.Flags().StringVar(&f.account, "account", "", "with --from node, read only the messages of this system_id")
 	cmd.Flags().BoolVar(&f.infer.NoSamples, "no-samples", false, "store no sample texts or values with the new drafts")
-	cmd.Flags().Float64Var(&f.infer.MinPercent, "min-percent", infer.DefaultMinPercent, "omit drafts that match less than this percentage of the texts")
+	cmd.Flags().Float64Var(&f.infer.MinPercent, "min-percent", infer.DefaultMinPercent, "omit drafts that match less than this percentage of the messages")
 	return cmd
 }
 

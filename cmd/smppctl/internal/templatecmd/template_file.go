@@ -32,8 +32,8 @@ func newTemplateFile() *cobra.Command {
 	var f filingFlags
 	cmd := &cobra.Command{
 		Use:   "file [DRAFTS]",
-		Short: "Submit the agreed drafts, or a signature, to Alibaba Cloud's audit",
-		Long: `Submit the agreed drafts to Alibaba Cloud's audit. The command prints its plan and asks first.
+		Short: "Submit the agreed drafts, or a signature, to Alibaba Cloud for review",
+		Long: `Submit the agreed drafts to Alibaba Cloud for review. The command prints its plan and asks first.
 You can interrupt it and run it again. It needs no running node.
 With "--key-file -", a script passes the answer as a line after the key.
 
@@ -48,16 +48,16 @@ To rehearse, start "aliyunsim --approve" and pass --endpoint 127.0.0.1:18080 --p
 	flags.IntVar(&f.Quota, "quota", filing.DailyQuota, "maximum number of templates per day (UTC+8)")
 	flags.DurationVar(&f.Interval, "interval", filing.MinInterval, "time between two templates; with --plain, the default is 0")
 	flags.BoolVar(&f.Wait, "wait", false, "when the quota is used up, wait for the next day instead of stopping")
-	flags.StringVar(&f.Website, "website", "", "address of your company's website, for the auditor")
+	flags.StringVar(&f.Website, "website", "", "address of your company's website, for the reviewer")
 	flags.StringVar(&f.Company, "company", "", "the company that owns the phone numbers in the templates")
 	flags.StringVar(&f.CompanyReason, "company-reason", "", "why --company is not the company of the signature's qualification")
 	flags.StringVar(&f.OrganizationCode, "organization-code", "", "unified social credit code of --company")
-	flags.StringSliceVar(&f.Proofs, "proof", nil, "OSS object key of an uploaded proof that the recipients agreed to promotions")
+	flags.StringSliceVar(&f.Proofs, "proof", nil, "OSS object key of an uploaded proof that the recipients consented to promotional messages")
 	flags.StringVar(&f.sign.Name, "sign", "", "submit this signature instead of the drafts")
 	flags.StringVar(&f.sign.Qualification, "qualification", "", "with --sign: ID of the company's qualification, if the account has several")
 	flags.StringVar(&f.sign.Trademark, "trademark", "", "with --sign: TrademarkId, if the signature is a trademark")
 	flags.StringVar(&f.sign.Authorization, "authorization-letter", "", "with --sign: AuthorizationLetterId, if another company owns the signature")
-	flags.StringVar(&f.sign.Remark, "description", "", "with --sign: purpose of the signature, for the auditor")
+	flags.StringVar(&f.sign.Remark, "description", "", "with --sign: purpose of the signature, for the reviewer")
 	flags.BoolVar(&f.sign.Update, "update", false, "with --sign: submit an approved signature again")
 	flags.BoolVar(&f.endRehearsal, "end-rehearsal", false, "remove the simulator's codes and results from DRAFTS, and submit nothing")
 	flags.BoolVar(&f.dryRun, "dry-run", false, "print the plan, but submit nothing")
@@ -81,10 +81,10 @@ type apiFlags struct {
 }
 
 func (f *apiFlags) add(cmd *cobra.Command) {
-	cmd.Flags().StringVar(&f.keyFile, "key-file", "", "file with the AccessKey for filing, such as AccessKey.csv from Alibaba Cloud's console; - for standard input")
+	cmd.Flags().StringVar(&f.keyFile, "key-file", "", "file with the AccessKey for submitting drafts, such as AccessKey.csv from Alibaba Cloud's console; - for standard input")
 	cmd.Flags().StringVar(&f.Endpoint, "endpoint", "dysmsapi.aliyuncs.com", "host[:port] of the SMS API")
 	cmd.Flags().BoolVar(&f.Simulator, "plain", false, "use HTTP instead of HTTPS (only for the simulator)")
-	cmd.Flags().DurationVar(&f.ListLag, "list-lag", time.Hour, "an unanswered call counts as not executed if its template is still missing after this time")
+	cmd.Flags().DurationVar(&f.ListLag, "list-lag", time.Hour, "a call without a response counts as not executed if its template is still missing after this time")
 }
 
 // connect reads the AccessKey as init does.

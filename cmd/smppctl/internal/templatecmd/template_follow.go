@@ -24,8 +24,9 @@ func newTemplateFollow() *cobra.Command {
 	var f followAuditFlags
 	cmd := &cobra.Command{
 		Use:   "follow DRAFTS",
-		Short: "Save and print the audit results of the filed drafts",
-		Long: `Save the audit results in the drafts file and print them. A rejected draft needs a new review.
+		Short: "Save and print the review results of the submitted drafts",
+		Long: `Save Alibaba Cloud's review results in the drafts file and print them. A rejected draft needs a new
+review.
 
 By default the results come from a node, which queries Alibaba Cloud every 10 minutes.
 With --key-file or --endpoint, the command queries the API itself and needs no node.`,

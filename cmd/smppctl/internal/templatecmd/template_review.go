@@ -17,9 +17,9 @@ func newTemplateReview() *cobra.Command {
 	var o review.Options
 	cmd := &cobra.Command{
 		Use:   "review [DRAFTS]",
-		Short: "Decide which proposed templates may be filed",
+		Short: "Decide which proposed templates may be submitted for review",
 		Long: `Show each new draft in the file DRAFTS (default drafts.yaml) with sample texts and warnings.
-Only drafts that you agree to can be filed. The file is saved after each draft.
+Only drafts that you agree to can be submitted for review. The file is saved after each draft.
 
 Give one answer per line. The end of the input quits.
 ` + review.Help,
@@ -33,7 +33,7 @@ Give one answer per line. The end of the input quits.
 		},
 	}
 	cmd.Flags().BoolVar(&o.Rejected, "rejected", false, "review the drafts that Alibaba Cloud has rejected")
-	cmd.Flags().IntVar(&o.AgreeOver, "agree-over", 0, "first agree to all drafts with more than this number of texts and no warning; mere advice, as about # or a short link, is only printed")
+	cmd.Flags().IntVar(&o.AgreeOver, "agree-over", 0, "first agree to all drafts with more than this number of messages and no warning; mere advice, as about # or a short link, is only printed")
 	cmd.Flags().BoolVar(&o.International, "international", false, "review the drafts as templates for numbers outside mainland China")
 	cmd.MarkFlagsMutuallyExclusive("rejected", "agree-over")
 	cmd.MarkFlagsMutuallyExclusive("international", "agree-over")

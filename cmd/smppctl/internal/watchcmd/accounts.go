@@ -24,10 +24,10 @@ The figures cover the whole cluster. You can send the command to any node.
 
   STATE    "paused", "dry_run", or the reasons that refuse submits at the moment. On a terminal,
            also the worst of the account's problems, as in "smppctl problems". Otherwise it is "ok".
-  RATE     the allowed messages per second
+  RATE     the throughput limit (TPS)
   QUOTA    today's accepted messages, and the daily quota
   WINDOW   the messages without a final state, and their limit
-  OUTBOX   the receipts and incoming messages that wait for the client
+  OUTBOX   the delivery receipts and incoming (MO) messages queued for the client
   REFUSED  the refused submits of the last 24 hours. A terminal omits those that are intended, or that
            the client should retry. A pipe, or a node without a journal, counts all since each node's start.
   PROBLEM  the most frequent reason of refused submits, refused binds, failed deliver_sm and failed webhooks`

@@ -35,9 +35,9 @@ func NewRoutes() *cobra.Command {
 
 CLOUD ACCOUNT (in a pipe: ACCOUNT) is your account at the provider.
 Throttling by the API halves RATE. The rate then recovers automatically.
-A warning on standard error names recent errors of a cloud account, such as a low balance.
-It ends when the route sends again. Another warning gives the cause and cure if the last
-call failed on its way, for example at DNS, a proxy or a firewall.
+A warning on standard error reports recent errors of a cloud account, such as a low balance.
+It clears when the route sends again. Another warning gives the cause and fix if the last
+call failed in transit, for example at DNS, a proxy or a firewall.
 
 For accounts with "quality: prefer", a second table shows each route's share and its reason.`,
 		Args: cobra.NoArgs,

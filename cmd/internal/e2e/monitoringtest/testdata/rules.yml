@@ -91,7 +91,7 @@ tests:
         eval_time: 4m
         exp_alerts:
           - exp_labels: {account: a, severity: page}
-            exp_annotations: {summary: '10 kept texts of a wait, and nobody has sent them.', runbook: 'configs/RUNBOOK.md#texts-unsent'}
+            exp_annotations: {summary: '10 kept messages from a are still waiting to be resent.', runbook: 'configs/RUNBOOK.md#texts-unsent'}
       - alertname: SmppbridgeTextsUnsent
         eval_time: 8m
   - name: lost kept texts are named for a day, although a restart forgets them; the copies of b have failed
