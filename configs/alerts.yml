@@ -15,7 +15,7 @@ groups:
         for: 1m
         labels: {severity: page, cause: node, follows: disk}
         annotations:
-          summary: Node {{ or $labels.node $labels.instance }} does not answer.
+          summary: Node {{ or $labels.node $labels.instance }} is down or unreachable.
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#node-down'
 
       - alert: SmppbridgeNoLeader
@@ -24,14 +24,14 @@ groups:
         for: 30s
         labels: {severity: page, cause: cluster}
         annotations:
-          summary: No node leads; nothing is accepted or sent.
+          summary: The cluster has no leader; no message is accepted or sent.
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#no-leader'
 
       - alert: SmppbridgeLeadershipUnstable
         expr: max(max_over_time(smppbridge_cluster_term[15m])) - min(min_over_time(smppbridge_cluster_term[15m])) > 3
         labels: {severity: warn, follows: cluster}
         annotations:
-          summary: '{{ $value }} elections within 15 minutes.'
+          summary: '{{ $value | printf "%.0f" }} leader elections in the last 15 minutes.'
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#leadership-unstable'
 
       - alert: SmppbridgeMemberMissing
@@ -40,7 +40,7 @@ groups:
         for: 1m
         labels: {severity: page, follows: node disk}
         annotations:
-          summary: Member {{ $labels.member }} does not answer the others.
+          summary: Member {{ $labels.member }} is not responding to its peers.
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#member-missing'
 
       - alert: SmppbridgeLinkMissing
@@ -48,7 +48,7 @@ groups:
         for: 1m
         labels: {severity: page}
         annotations:
-          summary: Node {{ or $labels.node $labels.instance }} cannot reach {{ $labels.member }}, although both run.
+          summary: Node {{ or $labels.node $labels.instance }} cannot reach {{ $labels.member }}, although both are running.
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#link-missing'
 
       - alert: SmppbridgeMemberUnfit
@@ -80,7 +80,7 @@ groups:
         for: 1m
         labels: {severity: warn}
         annotations:
-          summary: The clock of {{ or $labels.node $labels.instance }} is off by {{ $value | humanizeDuration }}; from 2 s on the node does not lead.
+          summary: The clock of {{ or $labels.node $labels.instance }} is off by {{ $value | humanizeDuration }}; at 2 s or more, the node cannot be the leader.
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#clock-off'
 
       - alert: SmppbridgeClockWrong
@@ -88,14 +88,14 @@ groups:
         for: 2m
         labels: {severity: warn}
         annotations:
-          summary: The clock of {{ or $labels.node $labels.instance }} or the time in its state is wrong; /readyz says how.
+          summary: The clock of {{ or $labels.node $labels.instance }} or the time in its state is wrong; see /readyz for details.
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#clock-wrong'
 
       - alert: SmppbridgeStatesDiffer
         expr: max(smppbridge_cluster_diverged_members) > 0 or sum(increase(smppbridge_cluster_undecided_total[1h])) > 0
         labels: {severity: page}
         annotations:
-          summary: Nodes that applied the same log have different states.
+          summary: Nodes that applied the same Raft log have diverged.
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#states-differ'
 
       - alert: SmppbridgeVersionsMixed
@@ -103,7 +103,7 @@ groups:
         for: 1d
         labels: {severity: warn}
         annotations:
-          summary: Nodes run different programs, or one that was upgraded does not answer.
+          summary: Nodes run different versions, or an upgraded node is not responding.
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#versions-mixed'
 
       - alert: SmppbridgeClusterCertificateExpires
@@ -112,7 +112,7 @@ groups:
           unless on (instance) smppbridge_cluster_certificate_expiry_timestamp_seconds - time() >= smppbridge_cluster_certificate_lifetime_seconds / 4
         labels: {severity: page}
         annotations:
-          summary: The certificate between nodes of {{ or $labels.node $labels.instance }}, or its CA, {{ if gt $value 0.0 }}expires in {{ $value | humanizeDuration }}{{ else }}has expired{{ end }}.
+          summary: The cluster certificate of {{ or $labels.node $labels.instance }}, or its CA, {{ if gt $value 0.0 }}expires in {{ $value | humanizeDuration }}{{ else }}has expired{{ end }}.
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#cluster-certificate-expires'
 
       - alert: SmppbridgePolicyFileBlocked
@@ -127,7 +127,7 @@ groups:
         expr: max(smppbridge_policy_trial_undone) == 1
         labels: {severity: warn}
         annotations:
-          summary: A policy change failed its trial and was undone.
+          summary: A policy change failed its canary rollout and was rolled back.
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#policy-trial-undone'
 
       - alert: SmppbridgeNodeDrained
@@ -145,7 +145,7 @@ groups:
         for: 5m
         labels: {severity: warn, follows: node disk}
         annotations:
-          summary: Node {{ or $labels.node $labels.instance }}{{ $labels.member }} is {{ $value }} log entries behind.
+          summary: Node {{ or $labels.node $labels.instance }}{{ $labels.member }} is {{ $value | printf "%.0f" }} Raft log entries behind.
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#node-behind'
 
       - alert: SmppbridgeProposalsUnknown
@@ -153,7 +153,7 @@ groups:
         for: 1m
         labels: {severity: warn, follows: disk cluster}
         annotations:
-          summary: The outcome of {{ $value | humanize }} proposals stayed unknown to their node for a while.
+          summary: '{{ $value | printf "%.0f" }} Raft writes timed out and were retried.'
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#proposals-unknown'
 
       - alert: SmppbridgeApplySlow
@@ -161,7 +161,7 @@ groups:
         for: 5m
         labels: {severity: warn}
         annotations:
-          summary: A transaction of the state file takes {{ $value | humanizeDuration }} on {{ or $labels.node $labels.instance }}.
+          summary: A state file transaction takes {{ $value | humanizeDuration }} on {{ or $labels.node $labels.instance }}.
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#state-file-slow'
 
       - alert: SmppbridgeDiskSlow
@@ -169,7 +169,7 @@ groups:
         for: 30s
         labels: {severity: warn}
         annotations:
-          summary: A sync takes {{ $value | humanizeDuration }} on {{ or $labels.node $labels.instance }}.
+          summary: An fsync takes {{ $value | humanizeDuration }} on {{ or $labels.node $labels.instance }}.
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#disk-slow'
 
       - alert: SmppbridgeLeaderTooSlow
@@ -184,7 +184,7 @@ groups:
         for: 10m
         labels: {severity: warn}
         annotations:
-          summary: The state file of {{ or $labels.node $labels.instance }} has {{ $value | humanize1024 }}B.
+          summary: The state file of {{ or $labels.node $labels.instance }} has grown to {{ $value | humanize1024 }}B.
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#state-file-large'
 
       - alert: SmppbridgeDiskNearlyFull
@@ -218,7 +218,7 @@ groups:
         for: 2m
         labels: {severity: warn}
         annotations:
-          summary: Node {{ or $labels.node $labels.instance }} cannot post to the chat group.
+          summary: Node {{ or $labels.node $labels.instance }} cannot send notifications to the chat group.
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#notify-fails'
 
       - alert: SmppbridgeLogDiskNearlyFull
@@ -234,7 +234,7 @@ groups:
         for: 2m
         labels: {severity: warn, follows: disk}
         annotations:
-          summary: Node {{ or $labels.node $labels.instance }} loses lines of the message log.
+          summary: Node {{ or $labels.node $labels.instance }} is dropping message log lines.
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#message-log-drops'
 
   - name: smppbridge-accept
@@ -245,7 +245,7 @@ groups:
         for: 5m
         labels: {severity: page, follows: cluster}
         annotations:
-          summary: One submit_sm in a hundred waits more than {{ $value | humanizeDuration }} for its answer.
+          summary: The p99 latency of submit_sm is {{ $value | humanizeDuration }}.
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#accepting-is-slow'
 
       - alert: SmppbridgeSubmitsRefused
@@ -259,14 +259,14 @@ groups:
         for: 5m
         labels: {severity: page, follows: api disk cluster}
         annotations:
-          summary: Many submit_sm are refused because the bridge is full or cannot commit.
+          summary: Many submit_sm requests are refused because the bridge is at capacity or cannot commit.
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#submits-refused'
 
       - alert: SmppbridgeSubmitsUnsettled
         expr: sum(increase(smppbridge_bridge_unsettled_total[15m])) > 0
         labels: {severity: warn}
         annotations:
-          summary: '{{ $value | humanize }} submit_sm were left unanswered; their ESMEs may send these messages again.'
+          summary: '{{ $value | printf "%.0f" }} submit_sm requests got no response; their ESMEs may resubmit them.'
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#submits-unsettled'
 
       - alert: SmppbridgeTextsUnmatched
@@ -276,7 +276,7 @@ groups:
         for: 15m
         labels: {severity: warn}
         annotations:
-          summary: '{{ $value | humanizePercentage }} of the submits of {{ $labels.account }} match no template, or have wrong values for it.'
+          summary: '{{ $value | humanizePercentage }} of submits from {{ $labels.account }} match no template, or have invalid variable values.'
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#texts-unmatched'
 
       # The time of an account's last failure, for a day or until a success. It outlasts a node's restart.
@@ -309,7 +309,7 @@ groups:
         keep_firing_for: 5m
         labels: {severity: page, follows: template}
         annotations:
-          summary: Many messages of {{ $labels.account }} are refused.
+          summary: Many messages from {{ $labels.account }} are being refused.
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#account-refused'
 
       - alert: SmppbridgeTextsKept
@@ -322,8 +322,8 @@ groups:
         labels: {severity: warn}
         annotations:
           summary: >-
-            {{ $labels.account }} has kept texts that are not sent.
-            {{ if $labels.texts }}At least {{ $value }} are lost.{{ else }}The first is lost at {{ $value | humanizeTimestamp }}.{{ end }}
+            {{ $labels.account }} has kept (unmatched) messages that have not been sent.
+            {{ if $labels.texts }}At least {{ $value | printf "%.0f" }} have expired.{{ else }}The first expires at {{ $value | humanizeTimestamp }}.{{ end }}
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#texts-kept'
 
       - alert: SmppbridgeTextsUnsent
@@ -337,8 +337,8 @@ groups:
         labels: {severity: page}
         annotations:
           summary: >-
-            {{ $value }} kept texts of {{ $labels.account }}
-            {{ if $labels.texts }}have expired unsent.{{ else }}wait, and nobody has sent them.{{ end }}
+            {{ $value | printf "%.0f" }} kept messages from {{ $labels.account }}
+            {{ if $labels.texts }}have expired unsent.{{ else }}are still waiting to be resent.{{ end }}
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#texts-unsent'
 
       - alert: SmppbridgeLoginsFail
@@ -350,7 +350,7 @@ groups:
         for: 2m
         labels: {severity: page}
         annotations:
-          summary: The client of {{ $labels.account }} cannot log in, or a stranger knows its system_id.
+          summary: The client of {{ $labels.account }} cannot authenticate, or a third party knows its system_id.
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#logins-fail'
 
       - alert: SmppbridgeAccountThrottled
@@ -394,7 +394,7 @@ groups:
         for: 5m
         labels: {severity: warn}
         annotations:
-          summary: Sessions die and are replaced by new binds.
+          summary: Sessions are dropping and being replaced by new binds.
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#sessions-replaced'
 
       - alert: SmppbridgeAnswersLate
@@ -411,7 +411,7 @@ groups:
           unless on (instance) smppbridge_smpp_certificate_expiry_timestamp_seconds - time() >= smppbridge_smpp_certificate_lifetime_seconds / 4
         labels: {severity: page}
         annotations:
-          summary: The certificate of SMPP over TLS on {{ or $labels.node $labels.instance }} {{ if gt $value 0.0 }}expires in {{ $value | humanizeDuration }}{{ else }}has expired{{ end }}.
+          summary: The SMPP TLS certificate on {{ or $labels.node $labels.instance }} {{ if gt $value 0.0 }}expires in {{ $value | humanizeDuration }}{{ else }}has expired{{ end }}.
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#certificate-expires'
 
       - alert: SmppbridgeAdminOpen
@@ -452,7 +452,7 @@ groups:
         for: 5m
         labels: {severity: warn}
         annotations:
-          summary: Connections are closed because there are too many ({{ $labels.reason }}).
+          summary: Connections are being closed because a connection limit is reached ({{ $labels.reason }}).
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#connections-refused'
 
       - alert: SmppbridgeSessionsCut
@@ -460,7 +460,7 @@ groups:
         for: 10m
         labels: {severity: warn}
         annotations:
-          summary: The node closes sessions ({{ $labels.reason }}).
+          summary: The node is closing sessions ({{ $labels.reason }}).
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#sessions-cut'
 
       - alert: SmppbridgeHTTPConnectionsDropped
@@ -484,7 +484,7 @@ groups:
         for: 5m
         labels: {severity: warn, follows: cluster}
         annotations:
-          summary: One request in a hundred to the HTTP API takes more than {{ $value | humanizeDuration }}.
+          summary: The p99 latency of the HTTP API is {{ $value | humanizeDuration }}.
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#http-slow'
 
       - alert: SmppbridgeHTTPErrors
@@ -503,7 +503,7 @@ groups:
         for: 2m
         labels: {severity: page, follows: api account template cluster}
         annotations:
-          summary: The oldest message that should have been sent waits for {{ $value | humanizeDuration }}.
+          summary: The oldest message that is due has been queued for {{ $value | humanizeDuration }}.
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#messages-wait'
 
       - alert: SmppbridgeMessagesFail
@@ -522,7 +522,7 @@ groups:
         for: 2m
         labels: {severity: page, follows: api}
         annotations:
-          summary: Many messages of {{ $labels.account }} fail.
+          summary: Many messages from {{ $labels.account }} are failing.
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#messages-fail'
 
       - alert: SmppbridgeResultsUnknown
@@ -532,7 +532,7 @@ groups:
         for: 15m
         labels: {severity: warn, follows: api}
         annotations:
-          summary: '{{ $value | humanizePercentage }} of the messages of {{ $labels.account }} end as UNKNOWN.'
+          summary: '{{ $value | humanizePercentage }} of messages from {{ $labels.account }} have the final state UNKNOWN.'
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#results-unknown'
 
       - alert: SmppbridgeApiSlow
@@ -542,7 +542,7 @@ groups:
         for: 5m
         labels: {severity: warn, follows: api}
         annotations:
-          summary: One call in a hundred through {{ $labels.route }} takes more than {{ $value | humanizeDuration }}.
+          summary: The p99 latency of API calls through {{ $labels.route }} is {{ $value | humanizeDuration }}.
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#api-slow'
 
       # Faults of the provider account: arrears, keys, permission. They do not go away by themselves.
@@ -584,7 +584,7 @@ groups:
         keep_firing_for: 12m
         labels: {severity: page, cause: account}
         annotations:
-          summary: 'The API refuses the account of {{ $labels.route }}: {{ $labels.code }}.'
+          summary: 'The provider rejects the account of route {{ $labels.route }}: {{ $labels.code }}.'
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#route-stopped'
 
       - alert: SmppbridgeApiThrottles
@@ -612,14 +612,14 @@ groups:
         for: 10m
         labels: {severity: warn, follows: api}
         annotations:
-          summary: The API calls of {{ $value }} messages have an unknown outcome.
+          summary: The API calls of {{ $value | printf "%.0f" }} messages have an unknown outcome.
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#uncertain-messages'
 
       - alert: SmppbridgeOutIdsMissing
         expr: sum(increase(smppbridge_bridge_out_id_missing_total[1h])) > 0
         labels: {severity: warn}
         annotations:
-          summary: Alibaba Cloud lists SMS without their OutIds, so uncertain messages end as UNKNOWN.
+          summary: Alibaba Cloud lists messages without their OutIds, so uncertain messages get the final state UNKNOWN.
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#out-ids-missing'
 
   - name: smppbridge-report
@@ -633,7 +633,7 @@ groups:
         for: 5m
         labels: {severity: page, follows: api cluster}
         annotations:
-          summary: Messages are sent and no delivery report comes back.
+          summary: Messages are being sent, but no delivery reports are arriving.
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#no-reports'
 
       - alert: SmppbridgeReportsMissing
@@ -643,7 +643,7 @@ groups:
         for: 5m
         labels: {severity: warn, follows: api cluster}
         annotations:
-          summary: '{{ $value | humanizePercentage }} of the phones that were sent to 15 to 45 minutes ago have no delivery report.'
+          summary: '{{ $value | humanizePercentage }} of messages sent 15 to 45 minutes ago have no delivery report.'
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#no-reports'
 
       - alert: SmppbridgeCallbackSlow
@@ -651,7 +651,7 @@ groups:
         for: 5m
         labels: {severity: warn}
         annotations:
-          summary: '{{ or $labels.node $labels.instance }} needs more than 500 ms to answer pushes. Alibaba Cloud waits 700 ms.'
+          summary: '{{ or $labels.node $labels.instance }} takes more than 500 ms to respond to report callbacks. Alibaba Cloud times out after 700 ms.'
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#callback-slow'
 
       - alert: SmppbridgePushesNotCommitted
@@ -659,7 +659,7 @@ groups:
         for: 5m
         labels: {severity: warn, follows: disk cluster}
         annotations:
-          summary: '{{ $value }} pushes wait on the disk of {{ or $labels.node $labels.instance }}.'
+          summary: '{{ $value | printf "%.0f" }} report callbacks are spooled on the disk of {{ or $labels.node $labels.instance }}.'
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#pushes-not-committed'
 
       - alert: SmppbridgeReportsUnmatched
@@ -667,14 +667,14 @@ groups:
         for: 10m
         labels: {severity: warn}
         annotations:
-          summary: '{{ $value }} delivery reports match no message. Another program may be losing them.'
+          summary: '{{ $value | printf "%.0f" }} delivery reports match no message. Another application may be missing them.'
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#reports-unmatched'
 
       - alert: SmppbridgeCallbackRefused
         expr: sum(increase(smppbridge_aliyun_reports_total{result=~"forbidden|malformed"}[15m])) > 0
         labels: {severity: warn}
         annotations:
-          summary: '{{ $value | humanize }} requests at the callback listener were not Alibaba Cloud''s, or its secret is wrong there.'
+          summary: '{{ $value | printf "%.0f" }} requests to the callback listener did not come from Alibaba Cloud, or Alibaba Cloud has the wrong secret.'
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#callback-refused'
 
       - alert: SmppbridgeReceiptsWait
@@ -682,7 +682,7 @@ groups:
         for: 10m
         labels: {severity: warn}
         annotations:
-          summary: A receipt waits for its ESME for {{ $value | humanizeDuration }}.
+          summary: A delivery receipt has been queued for its ESME for {{ $value | humanizeDuration }}.
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#receipts-wait'
 
       - alert: SmppbridgeWebhookEventsWait
@@ -690,7 +690,7 @@ groups:
         for: 5m
         labels: {severity: warn, follows: cluster}
         annotations:
-          summary: An event has waited for the webhook of {{ $labels.account }} for {{ $value | humanizeDuration }}.
+          summary: A webhook event for {{ $labels.account }} has been queued for {{ $value | humanizeDuration }}.
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#webhook-events-wait'
 
       - alert: SmppbridgeWebhookKeyMissing
@@ -698,7 +698,7 @@ groups:
         for: 2m
         labels: {severity: warn}
         annotations:
-          summary: Events of {{ $labels.account }} wait, because the account has no key to sign them.
+          summary: Webhook events for {{ $labels.account }} are queued, because the account has no signing key.
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#webhook-key-missing'
 
       - alert: SmppbridgeReceiptsRefused
@@ -706,7 +706,7 @@ groups:
         for: 15m
         labels: {severity: warn}
         annotations:
-          summary: '{{ $value | humanizePercentage }} of the receipts end undelivered.'
+          summary: '{{ $value | humanizePercentage }} of delivery receipts never reach their ESME.'
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#receipts-refused'
 
       - alert: SmppbridgeReportsOnlyOnRequest
@@ -717,7 +717,7 @@ groups:
         for: 15m
         labels: {severity: warn}
         annotations:
-          summary: '{{ $value | humanizePercentage }} of the delivery reports come only by polling.'
+          summary: '{{ $value | humanizePercentage }} of delivery reports arrive only through polling.'
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#no-reports'
 
       - alert: SmppbridgeQueueFails
@@ -737,7 +737,7 @@ groups:
           > on (account) max by (account) (smppbridge_bridge_reconcile_uncertain_segments) + 10
         labels: {severity: warn}
         annotations:
-          summary: '{{ $labels.account }} counts {{ $value }} segments more or less than were sent here yesterday.'
+          summary: Yesterday's segment count at the provider account {{ $labels.account }} differs from the bridge's by {{ $value | printf "%.0f" }}.
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#counts-differ'
 
       - alert: SmppbridgeIncomingLost
@@ -746,7 +746,7 @@ groups:
           + sum(increase(smppbridge_bridge_incoming_deliveries_total{result=~"expired|refused"}[1h])) > 0
         labels: {severity: warn}
         annotations:
-          summary: '{{ $value | humanize }} incoming messages had no owner, or their ESME did not accept them.'
+          summary: '{{ $value | printf "%.0f" }} incoming (MO) messages matched no account, or their ESME did not accept them.'
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#incoming-messages'
 
   - name: smppbridge-brake
@@ -757,14 +757,14 @@ groups:
         for: 1h
         labels: {severity: warn}
         annotations:
-          summary: Messages wait because an account, a template, a route or all sending has been paused for an hour.
+          summary: Messages are queued because an account, a template, a route or all sending has been paused for an hour.
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#braked'
 
       - alert: SmppbridgeNumbersAmbiguous
         expr: max by (account) (smppbridge_bridge_ton_ambiguous) > 0
         labels: {severity: page}
         annotations:
-          summary: Numbers with TON 1 of {{ $labels.account }} may be in China or in North America. Set its ton_1.
+          summary: Numbers that {{ $labels.account }} submits with TON 1 may be Chinese or North American. Set ton_1 on the account.
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#numbers-ambiguous'
 
       - alert: SmppbridgePumping
@@ -779,7 +779,7 @@ groups:
         expr: sum by (cap) (increase(smppbridge_bridge_caps_refused_total[5m])) > 0
         labels: {severity: page}
         annotations:
-          summary: '{{ $value | humanize }} messages were refused by the cap {{ $labels.cap }}.'
+          summary: '{{ $value | printf "%.0f" }} messages were refused by the volume cap {{ $labels.cap }}.'
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#cap-reached'
 
       - alert: SmppbridgeBudgetNearlySpent
@@ -801,7 +801,7 @@ groups:
         for: 2m
         labels: {severity: page, follows: template}
         annotations:
-          summary: The delivered share of {{ $labels.template }} is {{ $value | humanize }} percentage points below its last seven days.
+          summary: The delivery rate of {{ $labels.template }} is {{ $value | printf "%.0f" }} percentage points below that of the last seven days.
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#template-delivers-less'
 
       - alert: SmppbridgeTemplateBlocked
@@ -823,7 +823,7 @@ groups:
         annotations:
           summary: >-
             {{ if $labels.origin }}Accepted messages fail, because the policy lacks the template {{ $labels.template }} or a route for them.
-            {{- else }}Alibaba Cloud refuses the template {{ $labels.template }} or its signature.{{ end }}
+            {{- else }}Alibaba Cloud rejects the template {{ $labels.template }} or its signature.{{ end }}
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#template-blocked'
 
       - alert: SmppbridgeTemplateWithdrawn
@@ -831,21 +831,21 @@ groups:
         for: 1m
         labels: {severity: page, follows: template}
         annotations:
-          summary: '{{ $value }} {{ $labels.kind }}(s) of the policy cannot be sent: no provider account has them approved. See smppctl template list.'
+          summary: '{{ $value | printf "%.0f" }} {{ $labels.kind }}(s) in the policy cannot be used: they are not approved in any provider account. See smppctl template list.'
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#template-withdrawn'
 
       - alert: SmppbridgeTemplateVariablesDiffer
         expr: max by (account) (smppbridge_bridge_catalog_variable_mismatches) > 0
         labels: {severity: page}
         annotations:
-          summary: '{{ $value }} templates have other variables in the provider account {{ $labels.account }} than in the policy.'
+          summary: '{{ $value | printf "%.0f" }} templates have different variables in the provider account {{ $labels.account }} than in the policy.'
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#template-variables-differ'
 
       - alert: SmppbridgeSignatureUnregistered
         expr: max by (account, carrier) (smppbridge_bridge_catalog_registrations{state=~"not_submitted|refused|lapsed"}) > 0
         labels: {severity: warn}
         annotations:
-          summary: A signature of the Alibaba Cloud account {{ $labels.account }} is not registered at the carrier {{ $labels.carrier }}.
+          summary: A signature of the Alibaba Cloud account {{ $labels.account }} is not registered with the carrier {{ $labels.carrier }}.
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#signature-unregistered'
 
       - alert: SmppbridgeUpstreamUnbound
@@ -853,7 +853,7 @@ groups:
         for: 1m
         labels: {severity: page, cause: api, follows: cluster}
         annotations:
-          summary: No node is bound to the message centre of {{ $labels.route }}.
+          summary: No node is bound to the upstream SMSC of {{ $labels.route }}.
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#upstream-unbound'
 
   - name: smppbridge-journal
@@ -879,7 +879,7 @@ groups:
         for: 30m
         labels: {severity: warn}
         annotations:
-          summary: The journal of {{ or $labels.node $labels.instance }} counts {{ $value }} days differently from another member.
+          summary: The journal of {{ or $labels.node $labels.instance }} differs from another member's in the counts of {{ $value | printf "%.0f" }} days.
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#journals-differ'
 
       - alert: SmppbridgeJournalImportStuck

@@ -497,7 +497,7 @@
 'only a message of this account': '只查该账号的短信'
 
 # resend
-'Send failed messages again, as new messages without receipts. Their account needs keep_texts.': '把失败的短信作为新短信重发，不产生回执。账号须事先启用 keep_texts。'
+'Send failed messages again, as new messages without delivery receipts. Their account needs keep_texts.': '把失败的短信作为新短信重发，不产生回执。账号须事先启用 keep_texts。'
 'The command shows the count and the cost, and asks for confirmation. It skips one-time codes, cancelled messages, messages whose outcome is unknown, and numbers that are blocklisted or do not exist. It waits for the account''s limits. Each message is resent only once, so you can interrupt the command and run it again.': |-
   先显示条数和费用，确认后才发送。验证码、已撤销或结果未知的短信，
   以及黑名单号码和空号都会跳过。达到账号限额时会等待。

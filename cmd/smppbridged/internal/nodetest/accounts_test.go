@@ -100,7 +100,7 @@ func TestAccountsAndRefusalsOfThreeNodes(t *testing.T) {
 		})
 		user := userAt(t, leader.HTTPAddr.String())
 		for _, path := range []string{"/accounts", "/accounts/otp", "/accounts/otp/refused", "/accounts/otp/password"} {
-			user.browse(200, path).shows("Node " + follower.Opts.NodeID + " did not answer")
+			user.browse(200, path).shows("Node " + follower.Opts.NodeID + " did not respond")
 		}
 		user.browse(200, "/messages", "q", Phone).shows("could not be searched")
 	})

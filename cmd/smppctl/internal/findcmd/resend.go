@@ -64,7 +64,7 @@ type repeatCommand struct {
 // NewResend returns the command "smppctl resend".
 func NewResend() *cobra.Command {
 	c := &repeatCommand{op: adminapi.ResendMessages, unit: cli.Noun("message")}
-	cmd := c.command("resend", "Send failed messages again", `Send failed messages again, as new messages without DLRs. Their account needs keep_texts.
+	cmd := c.command("resend", "Send failed messages again", `Send failed messages again, as new messages without delivery receipts. Their account needs keep_texts.
 
 The command shows the count and the cost, and asks for confirmation. It skips one-time codes, cancelled
 messages, messages whose outcome is unknown, and numbers that are blocklisted or do not exist. It waits
