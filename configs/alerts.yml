@@ -643,7 +643,7 @@ groups:
         for: 5m
         labels: {severity: warn, follows: api cluster}
         annotations:
-          summary: '{{ $value | humanizePercentage }} of messages sent 15 to 45 minutes ago have no delivery report.'
+          summary: '{{ $value | humanizePercentage }} of recipients messaged 15 to 45 minutes ago have no delivery report.'
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#no-reports'
 
       - alert: SmppbridgeCallbackSlow

@@ -36,7 +36,7 @@ var reportAlerts = []*Alert{{
 		Expr: `
 			(sum(smppbridge_bridge_called_phones{report="missing"}) >= 10) / sum(smppbridge_bridge_called_phones) > 0.5
 			unless on () ALERTS{alertname="SmppbridgeNoReports"}`,
-		Summary: "{{ $value | humanizePercentage }} of messages sent 15 to 45 minutes ago have no delivery report.",
+		Summary: "{{ $value | humanizePercentage }} of recipients messaged 15 to 45 minutes ago have no delivery report.",
 		Follows: "api cluster",
 	},
 }, {
