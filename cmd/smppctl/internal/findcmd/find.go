@@ -38,7 +38,7 @@ func NewFind() *cobra.Command {
 	var f findFlags
 	cmd := &cobra.Command{
 		Use:   "find [VALUE]",
-		Short: "Search the message history (journal), or export them",
+		Short: "Search the message history (journal), or export it",
 		Long: `List the messages that match all flags, newest first. You can send the command to any node.
 VALUE is a phone number, its last four digits, a message_id, a BizId or the ref of an HTTP request.
 Write a Msg_Id of CMPP as cmpp:ID, as for smppctl where.
