@@ -33,6 +33,9 @@ func (j *judge) findOutboxObstacles(account int) spans {
 	for _, b := range filter(j.asked, func(b *bind) bool { return b.account == account }) {
 		// The state has a bind before the client hears of it, and until its end is committed.
 		stored := span{b.from, b.to + commitWithin}
+		if j.first.accounts[account].ack && b.to < never { // A closed session stays until it has responded to its submits.
+			list = append(list, span{b.to, stored.to + ackWithin})
+		}
 		for _, f := range j.faults { // The other nodes must be sure that this one has stopped delivering.
 			if leaves := f.is(absences) || f.kind == drains; leaves && f.hits(b.node) && f.overlaps(stored) {
 				list = append(list, f.span)
