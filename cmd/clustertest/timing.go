@@ -21,6 +21,7 @@ func overRate(messages []*message, round int) int {
 		}
 	}
 	slices.SortFunc(list, func(a, b *part) int { return a.answered.Compare(b.answered) })
+	stalls := findStalls(messages)
 	most := 0
 	for _, first := range list {
 		count := 0
@@ -30,10 +31,58 @@ func overRate(messages []*message, round int) int {
 			}
 			count++
 			allowed := ratedBurst + int(ratedRate*last.answered.Sub(first.sent).Seconds()) + 1
-			most = max(most, count-allowed)
+			most = max(most, count-allowed-stallCredit(stalls, first.sent, last.answered))
 		}
 	}
 	return most
+}
+
+// These times are those of bridge/accept/stall.go.
+const (
+	minStall   = 500 * time.Millisecond
+	maxStall   = 8 * time.Second
+	stallGrace = time.Second
+)
+
+// A stall is a period in which submits have waited so long that a commit may have stalled.
+type stall struct{ from, to time.Time }
+
+// findStalls merges the long waits of all submits, in the order of time.
+func findStalls(messages []*message) (stalls []stall) {
+	var waits []stall
+	for _, m := range messages {
+		for _, p := range m.parts {
+			waitsForAPI := m.account == "mix-submitted"
+			if !waitsForAPI && p.answered.Sub(p.sent) > minStall {
+				waits = append(waits, stall{p.sent, p.answered})
+			}
+		}
+	}
+	slices.SortFunc(waits, func(a, b stall) int { return a.from.Compare(b.from) })
+	for _, w := range waits {
+		last := len(stalls) - 1
+		switch {
+		case last < 0 || w.from.After(stalls[last].to):
+			stalls = append(stalls, w)
+		case w.to.After(stalls[last].to):
+			stalls[last].to = w.to
+		}
+	}
+	return stalls
+}
+
+// stallCredit returns what the rate's second bucket can admit in an interval. Each node uses that
+// bucket only for a moment after its own stall.
+func stallCredit(stalls []stall, from, to time.Time) (credit int) {
+	for _, s := range stalls {
+		if s.from.After(to) || s.to.Add(stallGrace).Before(from) {
+			continue
+		}
+		length := s.to.Sub(s.from)
+		refill := min(length, maxStall) + length + stallGrace
+		credit += ratedBurst + int(ratedRate*refill.Seconds()) + 1
+	}
+	return credit
 }
 
 // mostCalls returns the highest number of API calls within one second.

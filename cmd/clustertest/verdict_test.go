@@ -57,6 +57,19 @@ func (s *story) ok(m *message, at int) *message {
 	return m
 }
 
+// burstAfterStall plays a submit that waits for a second, and two bursts at the given time.
+func (s *story) burstAfterStall(at int) {
+	deliver := func(sent, answered int) {
+		m := s.ok(s.submit("rated", s.session(0, 0), sent, 1), answered)
+		s.execute(m)
+		s.receipt(m, m.parts[0].session, answered+500, smpp.StateDelivered)
+	}
+	deliver(0, 1000)
+	for range 2 * ratedBurst {
+		deliver(at, at+10)
+	}
+}
+
 func (s *story) receipt(m *message, on *session, at int, state smpp.MessageState) {
 	for _, p := range m.parts {
 		s.book.received(receipt{id: p.id, phone: m.phone, state: state, at: s.at(at), session: on})
@@ -191,6 +204,8 @@ var verdicts = []struct {
 			s.receipt(m, m.parts[0].session, 500, smpp.StateDelivered)
 		}
 	}, func(t *tally) int { return t.overRate }, true},
+	{"a second burst after a stall", func(s *story) { s.burstAfterStall(1000) }, func(t *tally) int { return t.accepted }, false},
+	{"a second burst long after a stall", func(s *story) { s.burstAfterStall(2100) }, func(t *tally) int { return t.overRate }, true},
 }
 
 // book.judge must detect violations, such as a lost or duplicate message. It must not flag
