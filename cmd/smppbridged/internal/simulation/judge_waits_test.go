@@ -168,8 +168,10 @@ func (j *judge) mayBeRepetition(m *message, c *call) bool {
 // That takes resend_after and two answered queries. A new leader asks twice again.
 func (j *judge) resolvedAt(m *message, called moment) moment {
 	resendAfter, obstacles := j.classOf(m).resendAfter, j.queryObstacles(m, queryRetry)
-	due := called + resendAfter
-	if obstacles.overlap(span{called, due}) {
+	firstQuery := callTimeout + firstQueryAfter + sec // The leader looks for due queries every second.
+	secondQuery := firstQuery + min(firstQueryAfter, resendAfter/4)
+	due := called + max(resendAfter, secondQuery)
+	if obstacles.overlap(span{called, due + patience}) {
 		due = deadline(due, obstacles)
 	}
 	return deadline(due, obstacles)
