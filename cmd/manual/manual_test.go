@@ -283,7 +283,7 @@ func TestMatchAtTheStartOfAWordRanksHigher(t *testing.T) {
 func TestUsualTermsFindTheirPages(t *testing.T) {
 	t.Parallel()
 	for query, page := range map[string]string{
-		"TPS": "measurements", "throughput": "measurements", "high availability": "cluster", "quorum": "cluster",
+		"TPS": "measurements", "throughput": "measurements", "high availability": "cluster", "quorum": "recovery",
 		"concatenated": "smpp", "delivery receipt": "smpp", "DLR": "smpp", "MO": "replies", "failover": "routes", "RTHROTTLED": "support",
 	} {
 		hits := search(query, "en")

@@ -186,7 +186,7 @@ func TestOnlyServerDies(t *testing.T) {
 	kill()
 	s.shell("echo cut short > /backup/state-2999-01-01-000000.part-1") // It died during the next backup.
 	s.shell("rm -r /etc/smppbridge /etc/systemd /var/lib/smppbridge")
-	s.shell(firstBlock(t, "recovery.md", "My only server has died"))
+	s.shell(firstBlock(t, "recovery.md", `<a id="my-only-server-has-died"></a>Restore a single server from backup`))
 	s.shell("ls " + dropIns + "/key.conf")
 	s.start()
 
