@@ -9,7 +9,7 @@ import (
 // Another program uses the same cloud account, without OutIds. It sends these values, this long
 // before the bridge starts.
 const (
-	otherValues = `{"code":"000000","name":"另一个程序","order":"0","place":"0"}`
+	otherValues = `{"code":"000000","name":"other","order":"0","place":"0"}`
 	earlierBy   = 2 * time.Minute
 )
 
