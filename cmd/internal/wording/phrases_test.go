@@ -312,7 +312,7 @@ func TestStoredWarningsOfDraftsAreTranslated(t *testing.T) {
 		} else if strings.Contains(format, "%d") {
 			args = []any{12}
 		}
-		stored := errors.New(fmt.Sprintf(format, args...))
+		stored := fmt.Errorf(format, args...)
 		if got, want := zh.Explain(stored), zh.Sprintf(format, args...); got != want {
 			t.Errorf("%s: got %q, want %q", stored, got, want)
 		}
