@@ -104,7 +104,7 @@ func TestOutageWithKeptTexts(t *testing.T) {
 		b.see("#wordings li", "7002")
 		b.press("#wordings summary", b.say("Discard", "丢弃"))
 		b.inspect()
-		b.follow(confirmButton, b.say("Discard 1 text", "丢弃 1 条"))
+		b.follow(confirmButton, b.say("Discard 1 message", "丢弃 1 条"))
 		b.see(`.kept[data-unsent="6"]`, "")
 
 		// Messages must wait for a minute before that is a problem.

@@ -60,7 +60,7 @@ func TestRefusedTextsAreFiledByHand(t *testing.T) {
 		b.inspect()
 		b.confirm(b.say("End collecting", "结束收集"))
 		b.backToMove()
-		b.see("#collect button", b.say("Collect texts", "开始收集"))
+		b.see("#collect button", b.say("Collect messages", "开始收集"))
 	})
 }
 

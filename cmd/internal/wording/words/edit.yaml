@@ -85,7 +85,9 @@ setting.webhook: ["Webhook", "Webhook 地址"]
 
 # The results, in the console and in smppctl.
 edit.in_force: ["Policy version {1} is in force.", "策略第 {1} 版已生效。"]
+edit.in_force.console: ["Policy version {1} is active.", "策略第 {1} 版已生效。"]
 edit.unchanged: ["Nothing to change. Policy version {1} stays in force.", "没有需要修改的内容，策略仍为第 {1} 版。"]
+edit.unchanged.console: ["Nothing to change. Policy version {1} stays active.", "没有需要修改的内容，策略仍为第 {1} 版。"]
 edit.dry_run: ["Dry run: nothing was changed.", "仅为预览，未做任何修改。"]
 edit.warning: ["Warning: {1}", "警告：{1}"]
 edit.patch: ["Put these lines into the policy file too. Otherwise the next change of the file undoes this one.", "请将以下改动同时写入策略文件，否则下次修改该文件时，本次修改会被覆盖。"]
@@ -94,7 +96,7 @@ doctor.reconcile_file: ["See the difference with `smppctl policy diff {1}`. To k
 doctor.change_in_force: ["Unless the setting is intended, save the output of `smppctl policy show`, change this key there, and run `smppctl policy apply` with that file.", "如果不是有意这样设置，请保存 `smppctl policy show` 的输出，在其中修改该项，再用 `smppctl policy apply` 应用。"]
 edit.node: ["Node {1}: {2}.", "节点 {1}：{2}。"]
 edit.uncertain: ["It is unknown whether the change was applied. See smppctl policy history before you repeat it.", "无法确认修改是否已生效。重试前请先查看 smppctl policy history。"]
-edit.uncertain.console: ["It is unknown whether the change was applied. Look at the page Policy before you repeat it.", "无法确认修改是否已生效。重试前请先查看“策略”页。"]
+edit.uncertain.console: ["It is unknown whether the change was applied. Check the page Policy before you retry.", "无法确认修改是否已生效。重试前请先查看“策略”页。"]
 edit.address.smpp: ["SMPP address", "SMPP 地址"]
 edit.address.smpp_tls: ["SMPP address with TLS", "SMPP 地址（TLS）"]
 edit.address.http: ["HTTP API", "HTTP 接口"]

@@ -26,7 +26,7 @@ messages.counted_at: ["Counted at {1}. A busy node counts at most once a minute.
 messages.bad_filter: ["This filter cannot be used", "筛选条件无效"]
 messages.bad_time: ["Type a time such as today, 10:00, 2026-01-05 10:00 or 30m.", "请输入时间，例如 今天、10:00、2026-01-05 10:00 或 30m。"]
 messages.accepted: ["Accepted", "受理时间"]
-messages.took: ["To the phone", "送达耗时"]
+messages.took: ["Time to handset", "送达耗时"]
 messages.seconds: ["{1} s", "{1} 秒"]
 messages.late: ["late", "延迟"]
 messages.newest: ["Only the newest {1} are shown.", "仅显示最新 {1} 条。"]

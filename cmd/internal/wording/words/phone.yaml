@@ -1,6 +1,6 @@
 phone.reveal: ["Show the text", "查看内容"]
 phone.code_masked: ["(a one-time code is never shown)", "（验证码始终隐藏）"]
-phone.replies: ["Replies from the phone", "用户回复"]
+phone.replies: ["Replies from this number", "用户回复"]
 phone.replies_kept: ["Replies are listed for 7 days. Their texts go to the account's client, and are not kept here.", "回复记录保留 7 天。回复内容转交给账号的客户端，此处不保存。"]
 phone.received: ["Received", "收到时间"]
 phone.reply: ["Reply", "回复"]

@@ -36,7 +36,7 @@ refusals.unknown_why: ["The records of the last 60 minutes are incomplete.", "�
 cure.runbook: ["See how to fix it", "查看处理方法"]
 cure.resume: ["Resume sending", "恢复发送"]
 cure.add_templates: ["Add the templates", "补齐模板"]
-cure.send_kept: ["See the kept texts", "处理暂存短信"]
+cure.send_kept: ["See the kept messages", "处理暂存短信"]
 cure.raise_limit: ["Raise the limit", "调高限额"]
 cure.settings: ["Change the settings", "修改设置"]
 cure.policy: ["Edit the policy", "编辑策略"]

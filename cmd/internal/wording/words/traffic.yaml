@@ -19,7 +19,7 @@ traffic.share: ["delivery rate {1}", "送达率 {1}"]
 traffic.share_usual: ["{1}, usual {2}", "{1}，平时 {2}"]
 traffic.usual_is: ["usual {1}", "平时 {1}"]
 traffic.oldest: ["oldest from {1}", "最早一条受理于 {1}"]
-traffic.mean: ["{1} to the phone on average", "平均 {1}送达"]
+traffic.mean: ["{1} to the handset on average", "平均 {1}送达"]
 traffic.rate: ["{1} a minute", "每分钟 {1} 条"]
 
 traffic.at_least: ["at least {1}", "至少 {1}"]

@@ -146,8 +146,8 @@ func TestOnlyACompleteResendIsGreen(t *testing.T) {
 
 func TestAChangeIsInForceOnlyWhenAllNodesConfirm(t *testing.T) {
 	for answer, want := range map[string][]string{
-		adminapi.PolicyInForce: {`"verdict ok"`, "version 2 is in force"},
-		"not reached":          {`"verdict dim"`, "have not confirmed", "!version 2 is in force"},
+		adminapi.PolicyInForce: {`"verdict ok"`, "version 2 is active"},
+		"not reached":          {`"verdict dim"`, "have not confirmed", "!version 2 is active"},
 	} {
 		var v doneView
 		v.Version, v.Diff, v.Nodes = 2, "+a", map[string]string{"n2": answer}

@@ -91,7 +91,8 @@ func (r *request) newBarChart(t traffic, x scale, bars []tally) (c barChart) {
 		}
 		if i%x.perRow == 0 {
 			row := barRow{tally: tally{Filter: f}, Label: label(i), X: i * barWidth}
-			row.Filter.Since, row.Filter.Before = at(i), end(i+x.perRow)
+			row.Filter.Since = at(i)
+			row.Filter.Before = end(i + x.perRow)
 			if !daily {
 				row.Label += "–" + label(i+x.perRow)
 			}

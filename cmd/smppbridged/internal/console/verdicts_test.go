@@ -327,7 +327,7 @@ func TestCauseLeadsAndFoldsItsEffects(t *testing.T) {
 func TestOnlyAProblemColoursAFigure(t *testing.T) {
 	slow := site{answers: map[string]string{"/v1/messages/count": `{"total":{"accepted":1,"ended":1,"delivered":1,"seconds":600}}`}}
 	figures := regexp.MustCompile(`(?s)<dl class="figs sum">.*?</dl>`).FindString(slow.open(t, "/"))
-	wantTexts(t, "a slow delivery", figures, "to the phone on average", "!warn")
+	wantTexts(t, "a slow delivery", figures, "to the handset on average", "!warn")
 }
 
 func TestChecksAndStates(t *testing.T) {

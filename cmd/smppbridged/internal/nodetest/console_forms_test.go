@@ -59,7 +59,7 @@ func TestConsoleFormsDoNoHarm(t *testing.T) {
 			"account", " crm ", "set.rate", "x", "set.bind.from", "127.0.0.1", "set.templates", "SMS_100000003")
 		Want(t, "faulty field", form.submatch(`name="([^"]*)"[^>]* aria-invalid`), "set.rate")
 		done := form.submit(200, "Add the account", "set.rate", "50")
-		done.shows(s.SMPPAddr.String(), "Shown only now", "Policy version 2 is in force", "Undo version 2", "!$argon2", "!Node n1:")
+		done.shows(s.SMPPAddr.String(), "Shown only now", "Policy version 2 is active", "Undo version 2", "!$argon2", "!Node n1:")
 		dialESME(t, s.SMPPAddr.String()).MustBind(smpp.Transmitter, "crm", done.submatch(`class="secret">(.*?)<`))
 		settings := func() string {
 			return decoded[adminapi.AccountSettings](s, "/v1/accounts/crm/settings").Settings.String()
@@ -91,7 +91,7 @@ func TestConsoleFormsDoNoHarm(t *testing.T) {
 		form.submit(200, "End the old password").shows("The old password of crm is ended", `!class="secret"`)
 
 		s.Eventually("the node has the catalog", func() bool { return len(decoded[adminapi.Catalogs](s, "/v1/catalog").Accounts) > 0 })
-		c.browse(200, "/templates/SMS_100000002/add").submit(200, "Add the template", "account", "otp", "account", "slow").shows("may use it: otp, slow.", "version 8 is in force")
+		c.browse(200, "/templates/SMS_100000002/add").submit(200, "Add the template", "account", "otp", "account", "slow").shows("may use it: otp, slow.", "version 8 is active")
 		c.browse(200, "/templates").shows("SMS_100000004/add", "!SMS_100000002/add")
 
 		c = c.with("Accept-Language", "zh")

@@ -206,7 +206,7 @@ func TestConsolePolicy(t *testing.T) {
 		Want(t, "policy version after a review without apply", s.Store.Policy().Version, uint64(1))
 		review.submit(303, "Apply")
 		Want(t, "stored document", string(s.Store.Policy().Doc), doc)
-		operator.browse(200, "/policy").shows("version 2 is in force", "binds: 6", "&lt;i&gt;more", "!<i>", "!$argon2", "!data-refresh")
+		operator.browse(200, "/policy").shows("version 2 is active", "binds: 6", "&lt;i&gt;more", "!<i>", "!$argon2", "!data-refresh")
 		operator.browse(409, edit, "step", "apply", "base", "1", "document", doc+"# mine\n").shows("o has applied version 2", "# mine")
 
 		viewer.browse(200, "/policy").shows("disabled", "Changes need the role", "!binds: 6")

@@ -80,7 +80,7 @@ func TestConsoleExplainsRefusals(t *testing.T) {
 			user.browse(200, "/messages", "q", to).shows(want...)
 		}
 		c.submit(Phone, "您的验证码为471100，5分钟内有效，请勿泄露。")
-		user.browse(200, "/messages", "q", Phone).shows("nearest permitted template SMS_", "can collect the texts", "For the customer", "!471100")
+		user.browse(200, "/messages", "q", Phone).shows("nearest permitted template SMS_", "can collect the messages", "For the customer", "!471100")
 		user.browse(200, "/accounts/otp/refused").shows("nearest permitted template SMS_", "contain no text")
 		chinese := user.with("Accept-Language", "zh")
 		chinese.browse(200, "/messages", "q", Phone).shows("最接近的可用模板为 SMS_", "下一步", "需要我方修正", "!nearest")

@@ -56,7 +56,7 @@ func TestSwitchingNeedsTextsThatTheTemplatesWereNotMadeFor(t *testing.T) {
 		s := StartSystem(t)
 		c := userAt(t, s.HTTPAddr.String())
 		c.upload(303, "血库通知：配血完成。")
-		c.browse(200, textsPath).shows("no text would be sent", "!none left", "!<small>uploaded again")
+		c.browse(200, textsPath).shows("no message would be sent", "!none left", "!<small>uploaded again")
 		c.upload(303, codeText+"\n"+shippedText(0))
 		c.browse(200, textsPath).submit(303, "Check now")
 		page := c.browse(200, textsPath)

@@ -31,7 +31,7 @@ func TestConsoleTellsTheStoryOfAPhone(t *testing.T) {
 		s.importAll()
 		viewer, operator := s.addStaff()
 		page := "/messages?same_phone=" + code
-		viewer.browse(200, page).shows("2 messages", "Replies from the phone", "Other text", "!private words", "!Show the text", `!id="refused"`)
+		viewer.browse(200, page).shows("2 messages", "Replies from this number", "Other text", "!private words", "!Show the text", `!id="refused"`)
 		Want(t, "opt-out replies", bytes.Count([]byte(viewer.browse(200, page).html), []byte("<td>Opt-out</td><td>test")), 1)
 		c.submit(Phone, "hello")
 		operator.browse(200, page).shows("Show the text", `id="refused"`, "!20260105")

@@ -17,7 +17,7 @@ func TestConsoleAddsATemplateForRefusedTexts(t *testing.T) {
 		const page, shipped = "/accounts/otp/texts", "尊敬的%s，您的订单A%d已发货，请注意查收。"
 		c.browse(404, "/accounts/nobody/texts")
 		c.browse(200, "/accounts/otp").shows(page)
-		c.browse(200, page).submit(200, "Collect texts").shows("168h", "now collect")
+		c.browse(200, page).submit(200, "Collect messages").shows("168h", "now collect")
 		c.browse(200, page).submit(303, "Check now")
 		esme := s.Bind("otp", smpp.Transmitter)
 		for range 4 { // A problem needs some traffic.
@@ -36,7 +36,7 @@ func TestConsoleAddsATemplateForRefusedTexts(t *testing.T) {
 		add := []string{"template", "SMS_100000002", "kind.name", "name", "kind.order", "alnum"}
 		c.browse(404, page+"/add", append(add, "signature", "别家")...).shows("别家", "The sample has 12 messages")
 		c.browse(400, page+"/add", append(add, "kind.other", "any")...)
-		c.browse(200, page+"/add", add...).shows("otp can now use the template SMS_100000002", "version 3 is in force", "name: {kind: name}")
+		c.browse(200, page+"/add", add...).shows("otp can now use the template SMS_100000002", "version 3 is active", "name: {kind: name}")
 		esme.MustSubmit(Phone, fmt.Sprintf(shipped, "Tom Smith", 7))
 		c.browse(200, page).shows(`data-count="sent" data-texts="4"`, "!would accept")
 
@@ -62,11 +62,11 @@ func TestConsoleAddsTheClientsWordingAndASignature(t *testing.T) {
 		c := userAt(t, s.HTTPAddr.String())
 		c.expect(200, `POST /v1/accounts/otp/settings {"settings":{"sign_name":"阿里云测试","signatures":"阿里云测试"}}`)
 		c.browse(200, "/accounts/otp/texts/add", "template", "SMS_100000002", "signature", "速通银行",
-			"client_text", "${name}您好：\r\n订单${order}已寄出").shows("version 3 is in force", `您好：\n订单`, "approved_text")
+			"client_text", "${name}您好：\r\n订单${order}已寄出").shows("version 3 is active", `您好：\n订单`, "approved_text")
 		s.Bind("otp", smpp.Transmitter).MustSubmit(Phone, "【速通银行】王伟您好：\n订单A1已寄出")
 		wantSMS(s, 1)
-		c.browse(200, "/templates/SMS_100000002").shows("The system writes", "已寄出", "The phone gets", "已发货")
-		c.browse(200, "/templates/SMS_100000001").shows("!The phone gets")
+		c.browse(200, "/templates/SMS_100000002").shows("The system writes", "已寄出", "The recipient gets", "已发货")
+		c.browse(200, "/templates/SMS_100000001").shows("!The recipient gets")
 		c.browse(200, "/test", "account", "otp", "template", "SMS_100000002", "phone", Phone, "var.name", "王伟", "var.order", "A1").shows("订单A1已寄出", "订单A1已发货")
 	})
 }
@@ -76,7 +76,7 @@ func TestConsoleAddsAllHarmlessTemplates(t *testing.T) {
 		s := StartSystem(t)
 		c := userAt(t, s.HTTPAddr.String())
 		const page = "/accounts/otp/texts"
-		c.browse(200, page).submit(200, "Collect texts")
+		c.browse(200, page).submit(200, "Collect messages")
 		esme := s.Bind("otp", smpp.Transmitter)
 		texts := []string{"尊敬的王伟，您的订单A1已发货，请注意查收。", "您的账户于3月1日支出1,234.50元，余额20.00元。"}
 		for _, text := range texts {
@@ -87,7 +87,7 @@ func TestConsoleAddsAllHarmlessTemplates(t *testing.T) {
 		stale.shows("2 of these messages would be sent", "支出*,***.**元", "支出****.**元", "mainland China")
 		c.expect(200, `POST /v1/accounts/otp/settings {"settings":{"dedupe":"60s"}}`)
 		c.browse(400, page+"/add-all", "request", "{")
-		stale.submit(409, "Add these 2").submit(200, "Add these 2").shows("2 more templates", "version 4 is in force")
+		stale.submit(409, "Add these 2").submit(200, "Add these 2").shows("2 more templates", "version 4 is active")
 		c.browse(200, page).shows(`data-count="sent" data-texts="2"`, "1 would arrive changed", "!add-all")
 		for _, text := range texts {
 			esme.MustSubmit(Phone, text)
@@ -125,15 +125,15 @@ func TestConsoleShowsDraftsThatAreFitToFile(t *testing.T) {
 		shows []string
 	}{
 		"identical": {"危急值：肿瘤科12床李建国，乙肝表面抗原阳性，请立即处理。", []string{"is a real message", "!>Example<", "!示例"}},
-		"addresses": {"服务器10.0.N.N已宕机，请值班人员尽快登录检查。", []string{`"impossible" data-texts="20"`, "!File this draft", "shorten: true"}},
+		"addresses": {"服务器10.0.N.N已宕机，请值班人员尽快登录检查。", []string{`"impossible" data-texts="20"`, "!Submit this draft", "shorten: true"}},
 		"near":      {"您的验证码为4711N，5分钟内有效，请勿泄露。", []string{"First difference", "!为4711", "!shorten: true"}},
-		"payment":   {"您正在支付N.50元，验证码4711N，5分钟内有效。", []string{`data-class="otp"`, "Values left out", "whole text as a notice", "reviewer may reject"}},
-		"locker":    {"包裹已到N号柜，凭验证码4711N取件。", []string{`data-class="notice"`, "file only the code"}},
+		"payment":   {"您正在支付N.50元，验证码4711N，5分钟内有效。", []string{`data-class="otp"`, "Values left out", "whole text as a notification", "reviewer may reject"}},
+		"locker":    {"包裹已到N号柜，凭验证码4711N取件。", []string{`data-class="notice"`, "submit only the code"}},
 	} {
 		RunInFakeTime(t, name, func(t *testing.T) {
 			s := StartSystem(t)
 			c := userAt(t, s.HTTPAddr.String())
-			c.browse(200, "/accounts/otp/texts").submit(200, "Collect texts")
+			c.browse(200, "/accounts/otp/texts").submit(200, "Collect messages")
 			esme := s.Bind("otp", smpp.Transmitter)
 			for i := range 20 {
 				esme.submit(Phone, strings.ReplaceAll(tt.text, "N", fmt.Sprint(10+i)))

@@ -24,15 +24,15 @@ func TestNoticesAreDiscardedOneByOne(t *testing.T) {
 		}
 		page := c.browse(200, keptPage)
 		Want(t, "the newer notice is first", strings.Index(page.html, urgent) < strings.Index(page.html, stale), true)
-		Want(t, "pieces of advice", strings.Count(page.html, "File a template"), 1)
+		Want(t, "pieces of advice", strings.Count(page.html, "Submit a template"), 1)
 		read := page.submit(200, "Show texts")
-		read.shows("4 equal texts", "Discard all 4…", keptPhone(0), keptPhone(6))
+		read.shows("4 identical messages", "Discard all 4…", keptPhone(0), keptPhone(6))
 		Want(t, "copies of the notice", strings.Count(read.html, stale), 1)
 
 		added := addShippedTemplate(c)
-		added.shows(stale, urgent, "4 equal texts", "3 equal texts")
-		page.submit(200, "Discard 4").shows("4 kept texts are discarded", "!"+stale)
-		added.submit(200, "Send 7").shows("3 kept texts are queued")
+		added.shows(stale, urgent, "4 identical messages", "3 identical messages")
+		page.submit(200, "Discard 4").shows("4 kept messages were discarded", "!"+stale)
+		added.submit(200, "Send 7").shows("3 kept messages are queued")
 		wantSMS(s, 3)
 		Want(t, "SMS with the stale notice", s.SMSCount(keptPhone(0)), 0)
 	})
@@ -52,14 +52,14 @@ func TestAdminTicksSingleTexts(t *testing.T) {
 		read := c.browse(200, keptPage).submit(200, "Show texts")
 		Want(t, "boxes", len(tickOfText.FindAllString(read.html, -1)), 4)
 		const ticked = keptPage + "/ticked"
-		c.browse(200, ticked, "", "").shows("Tick at least one", "!Discard 4")
+		c.browse(200, ticked, "", "").shows("Select at least one", "!Discard 4")
 		c.browse(400, ticked, "tick", "all")
 		c.browse(200, ticked, "tick", "00000000ff").shows("no longer stored", "!Discard")
 
 		two := c.browse(200, ticked, "tick", ids[2], "tick", ids[0])
-		two.shows("滨江路", shippedText(2), "Texts: 1.", "Discard 2 texts", "!"+shippedText(1), "!"+keptPhone(3))
-		two.submit(200, "Send these texts").shows("1 kept text is queued", `data-unsent="3"`)
-		two.submit(200, "Discard 2").shows("1 kept text is discarded", `data-unsent="2"`)
+		two.shows("滨江路", shippedText(2), "Messages: 1.", "Discard 2 messages", "!"+shippedText(1), "!"+keptPhone(3))
+		two.submit(200, "Send these messages").shows("1 kept message is queued", `data-unsent="3"`)
+		two.submit(200, "Discard 2").shows("1 kept message was discarded", `data-unsent="2"`)
 		c.browse(200, ticked, "tick", ids[0]).shows("Discarded", "!Discard…", "!Send these")
 		wantSMS(s, 1)
 		Want(t, "SMS of the ticked text", s.SMSCount(keptPhone(2)), 1)
@@ -82,7 +82,7 @@ func TestButtonSendsOnlyTheEntriesThatItShowed(t *testing.T) {
 		added := addShippedTemplate(operator)
 		added.shows(`data-count="3"`, "Hidden wording", "!"+shippedText(1))
 		operator.expect(200, "DELETE /v1/brakes/prefix/otp:+86137")
-		added.submit(200, "Send 3").shows("3 kept texts are queued", `data-unsent="1" data-matching="1"`)
+		added.submit(200, "Send 3").shows("3 kept messages are queued", `data-unsent="1" data-matching="1"`)
 	})
 }
 

@@ -29,11 +29,11 @@ func TestAdminReadsAndDiscardsByWording(t *testing.T) {
 		shown.shows(`"needs_template" data-count="25"`, "已发货", "&lt;b&gt;滨江路", "!"+keptPhone(90), "!"+shippedText(0))
 		read := shown.submit(200, "Show texts")
 		read.shows(keptPhone(90), shippedText(19), "!"+shippedText(20), "!<b>滨")
-		read.submit(200, "Show further").shows(keptPhone(24), shippedText(20), "!"+shippedText(19))
+		read.submit(200, "Show more").shows(keptPhone(24), shippedText(20), "!"+shippedText(19))
 		c.browse(200, "/messages/"+id, "", "").shows("滨江路", keptPhone(90))
 
 		esme.MustSubmit(keptPhone(25), shippedText(25))
-		shown.submit(200, "Discard 25", "reason", "rang them").shows("25 kept texts are discarded", `data-unsent="2"`)
+		shown.submit(200, "Discard 25", "reason", "rang them").shows("25 kept messages were discarded", `data-unsent="2"`)
 		s.restart()
 		c = userAt(t, s.HTTPAddr.String())
 		addShippedTemplate(c).shows(`data-unsent="2" data-matching="1"`, "Discarded 25")
@@ -58,14 +58,14 @@ func TestMessagePageFollowsAKeptText(t *testing.T) {
 		id := esme.MustSubmit(keptPhone(0), shippedText(0))
 		waits := func(page, heading string) {
 			t.Helper()
-			c.browse(200, page).shows(heading, keptPage, "must not submit it again", "need not request it again", "!must submit it again")
+			c.browse(200, page).shows(heading, keptPage, "must not resubmit it", "need not request it again", "!must submit it again")
 			Want(t, "the API asks for a repeat", strings.Contains(c.expect(200, "GET /v1"+page+"?explain=true").body, `"repeat": "submit"`), false)
 		}
 		send := func(faults aliyunsim.Faults) {
 			if err := s.Sim.SetFaults(faults); err != nil {
 				t.Fatal(err)
 			}
-			c.browse(200, keptPage).submit(200, "Send this wording").shows("1 kept text is queued")
+			c.browse(200, keptPage).submit(200, "Send this wording").shows("1 kept message is queued")
 			time.Sleep(15 * time.Second)
 		}
 		waits("/messages/"+id, "Kept, and waits for a template")
@@ -135,7 +135,7 @@ func TestKeptTextsHaveTheirOwnFigure(t *testing.T) {
 		addShippedTemplate(c).submit(200, "Send 2")
 		wantFigures("/", "accepted=4 delivered=2 failed=0 kept=2", "100.0%")
 		wantFigures("/accounts/otp", "accepted=4 delivered=2 failed=0 kept=2", "100.0%")
-		c.browse(200, "/statistics").shows("50.0%", "Kept texts: 2.")
+		c.browse(200, "/statistics").shows("50.0%", "Kept messages: 2.")
 
 		// These failures also have err 031: one of an account without the key, and three that the provider refuses.
 		submitLong(s.Bind("narrow", smpp.Transmitter), keptPhone(2), "没有模板，"+strings.Repeat("长", 40))

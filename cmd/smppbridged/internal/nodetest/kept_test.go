@@ -44,8 +44,8 @@ func TestConsoleKeepsTextsAndSendsThem(t *testing.T) {
 		hasWarning := func() bool { return strings.Contains(c.browse(200, "/").html, kept) }
 		offer := c.browse(200, texts)
 		offer.shows("including delivered ones", "stays “failed”", "no longer sees a refusal")
-		offer.submit(200, "Keep unmatched texts").shows("now keeps")
-		c.browse(200, kept).shows("No kept text")
+		offer.submit(200, "Keep unmatched messages").shows("now keeps")
+		c.browse(200, kept).shows("No kept message")
 		c.browse(404, "/accounts/nobody/kept")
 
 		esme := s.Bind("otp", smpp.Transceiver)
@@ -67,8 +67,8 @@ func TestConsoleKeepsTextsAndSendsThem(t *testing.T) {
 		c.expect(200, `POST /v1/accounts/otp/kept {"since":"2999-01-01T00:00:00Z"}`)
 		c.browse(400, kept, "ended_by", "yesterday")
 		esme.MustSubmit(keptPhone(0), shippedText(0))
-		added.submit(200, "Send 12").shows("11 kept texts are queued", "No kept text")
-		added.submit(200, "Send 12").shows("0 kept texts are queued")
+		added.submit(200, "Send 12").shows("11 kept messages are queued", "No kept message")
+		added.submit(200, "Send 12").shows("0 kept messages are queued")
 		wantSMS(s, 12)
 		s.Eventually("the warning ends", func() bool { return !hasWarning() })
 
@@ -155,8 +155,8 @@ func TestOldKeptTextsCanBeLeftOut(t *testing.T) {
 		}
 		s.Bind("otp", smpp.Transmitter).MustSubmit(keptPhone(2), shippedText(2))
 		offer := addShippedTemplate(userAt(t, s.HTTPAddr.String()))
-		offer.shows("Send 1 kept text", "Send 2 kept texts", "Send 3 kept texts")
-		offer.submit(200, "Send 2").shows("2 kept texts are queued", `data-unsent="1" data-matching="1"`)
+		offer.shows("Send 1 kept message", "Send 2 kept messages", "Send 3 kept messages")
+		offer.submit(200, "Send 2").shows("2 kept messages are queued", `data-unsent="1" data-matching="1"`)
 	})
 }
 
@@ -194,7 +194,7 @@ func TestCMPPKeepsTexts(t *testing.T) {
 		}
 		s.shows("/metrics", `kept_texts_untried{account="a"} 8`, `kept_texts{account="a"} 8`)
 		added := userAt(t, s.HTTPAddr.String()).browse(200, "/accounts/a/texts/add", "template", "SMS_100000002", "kind.name", "name", "kind.order", "alnum")
-		added.submit(200, "Send 8").shows("8 kept texts are queued")
+		added.submit(200, "Send 8").shows("8 kept messages are queued")
 		wantSMS(s, len(phones))
 	})
 }

@@ -76,7 +76,7 @@ func TestConsoleTakesTheOldSystemsTexts(t *testing.T) {
 		c.browse(200, textsPath).shows("has 20,001 messages", "20,000 of them are kept", "99.9%", "(estimate)", "!100.0%", "!You can switch", "Pasted")
 		Want(t, "files after replacing", len(s.uploadFiles()), 1)
 
-		c.browse(200, textsPath).submit(200, "Collect texts")
+		c.browse(200, textsPath).submit(200, "Collect messages")
 		s.Bind("otp", smpp.Transmitter).submit(Phone, "private")
 		c.browse(200, textsPath).shows(`data-texts="20001"`, "?from=sample")
 		c.browse(200, textsPath+"?from=sample").shows("The sample has 1 message", `!data-texts="20001"`)
