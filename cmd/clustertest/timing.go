@@ -52,7 +52,7 @@ func findStalls(messages []*message) (stalls []stall) {
 	var waits []stall
 	for _, m := range messages {
 		for _, p := range m.parts {
-			waitsForAPI := m.account == "mix-submitted"
+			waitsForAPI := strings.HasSuffix(m.account, "submitted")
 			if !waitsForAPI && p.answered.Sub(p.sent) > minStall {
 				waits = append(waits, stall{p.sent, p.answered})
 			}
@@ -79,7 +79,8 @@ func stallCredit(stalls []stall, from, to time.Time) (credit int) {
 			continue
 		}
 		length := s.to.Sub(s.from)
-		refill := min(length, maxStall) + length + stallGrace
+		inUse := min(length+stallGrace, to.Sub(from))
+		refill := min(length, maxStall) + inUse
 		credit += ratedBurst + int(ratedRate*refill.Seconds()) + 1
 	}
 	return credit

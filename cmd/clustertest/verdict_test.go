@@ -57,16 +57,17 @@ func (s *story) ok(m *message, at int) *message {
 	return m
 }
 
-// burstAfterStall plays a submit that waits for a second, and two bursts at the given time.
-func (s *story) burstAfterStall(at int) {
-	deliver := func(sent, answered int) {
-		m := s.ok(s.submit("rated", s.session(0, 0), sent, 1), answered)
+// burstsAfterWait plays a submit of the given account that waits for a second. The account "rated"
+// then sends its bursts at the given time.
+func (s *story) burstsAfterWait(account string, bursts, at int) {
+	deliver := func(account string, sent, answered int) {
+		m := s.ok(s.submit(account, s.session(0, 0), sent, 1), answered)
 		s.execute(m)
 		s.receipt(m, m.parts[0].session, answered+500, smpp.StateDelivered)
 	}
-	deliver(0, 1000)
-	for range 2 * ratedBurst {
-		deliver(at, at+10)
+	deliver(account, 0, 1000)
+	for range bursts * ratedBurst {
+		deliver("rated", at, at+10)
 	}
 }
 
@@ -204,8 +205,11 @@ var verdicts = []struct {
 			s.receipt(m, m.parts[0].session, 500, smpp.StateDelivered)
 		}
 	}, func(t *tally) int { return t.overRate }, true},
-	{"a second burst after a stall", func(s *story) { s.burstAfterStall(1000) }, func(t *tally) int { return t.accepted }, false},
-	{"a second burst long after a stall", func(s *story) { s.burstAfterStall(2100) }, func(t *tally) int { return t.overRate }, true},
+	{"a second burst after a stall", func(s *story) { s.burstsAfterWait("rated", 2, 1000) }, func(t *tally) int { return t.accepted }, false},
+	{"a second burst long after a stall", func(s *story) { s.burstsAfterWait("rated", 2, 2100) }, func(t *tally) int { return t.overRate }, true},
+	{"a second burst after a slow API call", func(s *story) { s.burstsAfterWait("submitted", 2, 1000) }, func(t *tally) int { return t.overRate }, true},
+	{"all that both buckets hold", func(s *story) { s.burstsAfterWait("rated", 3, 1000) }, func(t *tally) int { return t.accepted }, false},
+	{"more than both buckets hold", func(s *story) { s.burstsAfterWait("rated", 4, 1000) }, func(t *tally) int { return t.overRate }, true},
 }
 
 // book.judge must detect violations, such as a lost or duplicate message. It must not flag
