@@ -33,7 +33,7 @@ func (j *judge) findOutboxObstacles(account int) spans {
 	for _, b := range filter(j.asked, func(b *bind) bool { return b.account == account }) {
 		// The state has a bind before the client hears of it, and until its end is committed.
 		stored := span{b.from, b.to + commitWithin}
-		if j.first.accounts[account].ack && b.to < never { // A closed session stays until it has responded to its submits.
+		if j.first.accounts[account].ack && j.closesWithSubmits(b) { // A closed session stays until it has responded to its submits.
 			list = append(list, span{b.to, stored.to + ackWithin})
 		}
 		for _, f := range j.faults { // The other nodes must be sure that this one has stopped delivering.
@@ -43,6 +43,14 @@ func (j *judge) findOutboxObstacles(account int) spans {
 		}
 	}
 	return append(list, bound.gaps(span{0, never})...)
+}
+
+// closesWithSubmits reports whether the bind's connection has ended with a submit outstanding.
+func (j *judge) closesWithSubmits(b *bind) bool {
+	outstanding := func(x *exchange) bool { return x.node == b.node && x.bound == b.from && x.broken != 0 }
+	return b.to < never && slices.ContainsFunc(j.messages, func(m *message) bool {
+		return m.account == b.account && slices.ContainsFunc(m.submits, outstanding)
+	})
 }
 
 // silences returns the periods in which the bind can count as one that does not answer.

@@ -84,3 +84,27 @@ func TestCallsOnASlowRouteProlongAChance(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyOutstandingSubmitsLetAClosedBindDelayReceipts(t *testing.T) {
+	const began, closed = sec, 10 * sec
+	for _, tt := range []struct {
+		name   string
+		submit exchange
+		want   bool
+	}{
+		{"outstanding", exchange{node: "n1", bound: began, broken: closed}, true},
+		{"answered", exchange{node: "n1", bound: began, answered: closed - sec}, false},
+		{"on another node", exchange{node: "n2", bound: began, broken: closed}, false},
+		{"on another bind", exchange{node: "n1", bound: 2 * began, broken: closed}, false},
+	} {
+		j := &judge{world: &world{}, history: &history{
+			binds:    []*bind{{span: span{0, never}}},
+			asked:    []*bind{{span: span{began, closed}, node: "n1"}},
+			messages: []*message{{submits: []*exchange{&tt.submit}}},
+		}}
+		j.first.accounts[0].ack = true
+		if got := j.findOutboxObstacles(0).overlap(span{closed + sec, closed + 2*sec}); got != tt.want {
+			t.Errorf("%s: receipts may wait = %t, want %t", tt.name, got, tt.want)
+		}
+	}
+}
