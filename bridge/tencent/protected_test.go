@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"smppbridge/bridge/internal/fault"
+	"smppbridge/store"
 )
 
 // No other provider may bypass a block list, a content filter or a phone's limit.
@@ -21,6 +22,9 @@ func TestProtectiveRefusalsAllowNoOtherRoute(t *testing.T) {
 		"LimitExceeded.DeliveryFrequencyLimit":                      false,
 	} {
 		a := c.failedAnswer(apiError(code))
+		if a.Kind != store.OutcomeRejected { // A retried message can move whatever its err.
+			t.Errorf("%s: kind = %v, want a rejection", code, a.Kind)
+		}
 		if mayMove := a.ProviderOnly || fault.MayConcernRoute(a.Err); a.Code != code || mayMove != want {
 			t.Errorf("%s: code = %s, the message may move = %t; want %t", code, a.Code, mayMove, want)
 		}
