@@ -44,8 +44,8 @@ func (t *txn) countFinal(raw []byte, last AttemptID, e *end) {
 	d.skipToTemplate(v.flags)
 	template := d.octets(maxString)
 	// A long message is stored without a template, so use the template of the message's last
-	// API call.
-	if len(template) == 0 && last != 0 {
+	// API call. That record may be purged if the message has waited for its second SMS.
+	if len(template) == 0 && last != 0 && t.get(bktAttempts, key8(uint64(last))) != nil {
 		template = []byte(t.attemptHead(last).template)
 	}
 	answered, joined := e.code != "", v.flags&hasParts != 0

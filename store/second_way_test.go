@@ -215,3 +215,36 @@ func TestSecondWayIsObservedAsOneMessage(t *testing.T) {
 		t.Errorf("ReadAccepted returned %d messages and the error %v, want 1 message", len(items), err)
 	}
 }
+
+// The first SMS stays for its partner, but its attempt does not. The leader's metrics must not need it.
+func TestPairEndsAfterItsFirstAttemptIsPurged(t *testing.T) {
+	h := newest(t)
+	counted := 0
+	ObserveFinals(h.Store, "n1", func(f FinalCount) { counted += int(f.Count) })
+	h.apply(&Lead{Node: "n1"})
+	long := &Accept{}
+	for i := range uint8(2) {
+		part := message("bank")
+		part.TemplateCode, part.Segment = "", Segment{Total: 2, Seq: i + 1}
+		long.Messages = append(long.Messages, Submission{Message: part, Charges: -1})
+	}
+	h.apply(long)
+	first := h.LastNumber()
+	firstAttempt := h.begin(first).ID
+	h.finish(Outcome{Attempt: firstAttempt, Kind: OutcomeAccepted})
+	second := h.secondWay(first).Number
+	h.report(DeliveryReport{Number: first, Attempt: firstAttempt, Ending: EndUndeliverable})
+	secondAttempt := h.begin(second).ID
+	h.finish(Outcome{Attempt: secondAttempt, Kind: OutcomeAccepted})
+	h.now++
+	h.apply(&Purge{Before: h.now})
+	if _, err := h.Attempt(firstAttempt); err == nil {
+		t.Fatal("the first attempt was not purged")
+	}
+
+	h.report(DeliveryReport{Number: second, Attempt: secondAttempt, Ending: EndDelivered})
+
+	if receipts := len(h.outbox("bank")); receipts != 2 || counted == 0 {
+		t.Errorf("%d receipts, %d results counted; want 2 receipts and a result", receipts, counted)
+	}
+}
