@@ -82,7 +82,11 @@ func (m *mailbox) catchUp() {
 	m.courier.node.Go(func(ctx context.Context) {
 		ctx, cancel := context.WithTimeout(ctx, handoverTimeout)
 		defer cancel()
-		m.addHandoverResult(handoverResult{generation: n, err: m.courier.node.Cluster.Sync(ctx)})
+		err := m.courier.node.Cluster.Sync(ctx)
+		if err != nil {
+			state.Sleep(ctx, minHandoverBackoff) // The mailbox retries as soon as it gets the result.
+		}
+		m.addHandoverResult(handoverResult{generation: n, err: err})
 	})
 }
 

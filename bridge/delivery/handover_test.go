@@ -1,9 +1,13 @@
 package delivery
 
 import (
+	"context"
 	"errors"
 	"testing"
+	"testing/synctest"
 	"time"
+
+	"smppbridge/bridge/statetest"
 )
 
 // decodeInFlight reads another node's list of deliveries in progress. It must refuse a
@@ -39,4 +43,29 @@ func TestLateHandoverResult(t *testing.T) {
 	if len(m.ownership.handovers) != 0 {
 		t.Errorf("the answer from the current generation was ignored")
 	}
+}
+
+// A stoppedCluster still counts as in touch with the leader, but fails each Sync immediately.
+type stoppedCluster struct{ *statetest.Cluster }
+
+func (stoppedCluster) Sync(context.Context) error { return errors.New("the node is shut down") }
+
+// The mailbox retries as soon as it gets the error, so an immediate one would cause a busy loop.
+func TestFailedCatchUpPauses(t *testing.T) {
+	inStoppedRig(t, "stopped cluster", func(t *testing.T, r *rig) {
+		r.node.Cluster = stoppedCluster{r.cluster}
+		go func() { _ = r.node.RunTasks(t.Context()) }()
+		m := &mailbox{courier: r.Courier, wake: make(chan struct{}, 1)}
+
+		m.catchUp()
+
+		synctest.Wait()
+		if len(m.wake) > 0 {
+			t.Fatal("the mailbox was woken without a pause")
+		}
+		pass(minHandoverBackoff)
+		if len(m.wake) == 0 || len(m.handoverResults) != 1 || m.handoverResults[0].err == nil {
+			t.Errorf("results after the pause = %v, want one error", m.handoverResults)
+		}
+	})
 }
