@@ -5,7 +5,7 @@ package store
 type FinalCount struct {
 	Account string
 	// Template is the TemplateCode. It is empty for a long message that ended before its first
-	// API call.
+	// API call, or that has outlived the record of that call.
 	Template string
 	Ending   Ending
 	Err      string
