@@ -207,15 +207,28 @@ func (j *judge) secondSMSDeadline(m *message, first *call) moment {
 	ready := max(first.at+j.accountOf(m).secondWay, first.ended) + 2*sec
 	routes := filter(j.routesFor(m), func(route string) bool { return (route == tencentRoute) != first.atTencent() })
 	by := j.turnDeadline(m, ready, patience, j.obstacles(m, routes))
-	for _, t := range j.terms {
-		if first.at < t.from && t.from < by { // A new leader asks again.
-			by = j.turnDeadline(m, max(ready, t.from+2*sec), patience, j.obstacles(m, routes))
+	for _, restart := range j.searchRestarts() {
+		if first.at < restart && restart < by {
+			by = j.turnDeadline(m, max(ready, restart+2*sec), patience, j.obstacles(m, routes))
 		}
 	}
 	if len(j.fallsIn(span{first.at, by})) > 0 {
 		return never // The call may have been committed, but not made.
 	}
 	return by
+}
+
+// searchRestarts returns the changes of the leader and of the policy, in order. After each, the leader
+// asks the provider again before it queues a second SMS.
+func (j *judge) searchRestarts() (list []moment) {
+	for _, t := range j.terms {
+		list = append(list, t.from)
+	}
+	for _, v := range j.versions {
+		list = append(list, v.change().to)
+	}
+	slices.Sort(list)
+	return list
 }
 
 // needsSecondSMS reports whether nothing can have prevented the second SMS until the given moment.

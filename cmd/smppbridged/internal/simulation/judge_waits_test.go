@@ -169,10 +169,10 @@ func (j *judge) mayBeRepetition(m *message, c *call) bool {
 func (j *judge) resolvedAt(m *message, called moment) moment {
 	resendAfter, obstacles := j.classOf(m).resendAfter, j.queryObstacles(m, queryRetry)
 	firstQuery := callTimeout + firstQueryAfter + sec // The leader looks for due queries every second.
-	secondQuery := firstQuery + min(firstQueryAfter, resendAfter/4)
-	due := called + max(resendAfter, secondQuery)
-	if obstacles.overlap(span{called, due + patience}) {
-		due = deadline(due, obstacles)
+	betweenQueries := min(firstQueryAfter, resendAfter/4)
+	due := called + max(resendAfter, firstQuery+betweenQueries)
+	if obstacles.overlap(span{called, due + patience}) { // Both queries may still be missing.
+		due = deadline(due, obstacles) + betweenQueries
 	}
 	return deadline(due, obstacles)
 }
