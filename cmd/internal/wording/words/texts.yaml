@@ -135,7 +135,7 @@ texts.diverted: ["These accounts would use this template instead of their fallba
 texts.no_others: ["No other account gets it.", "其他账号不会因此得到该模板。"]
 texts.adds_signature: ["The approved signature 【{1}】 is added too. Each account without a list of signatures can then use it.", "同时添加已审核的签名【{1}】。未限定签名的账号此后都可以使用它。"]
 texts.allows_signature: ["The account also gets the signature 【{1}】.", "同时允许该账号使用签名【{1}】。"]
-texts.overlap: ["{1} and {2} overlap. {1} matches messages like this one:", "{1} 与 {2} 有重叠，此类短信将使用 {1}："]
+texts.overlap: ["{1} and {2} overlap. Messages like this one use {1}:", "{1} 与 {2} 有重叠，此类短信将使用 {1}："]
 texts.abroad: ["The template is only for numbers outside mainland China.", "该模板只能发往中国内地以外的号码。"]
 texts.allow: ["Allow the template {1}", "允许使用模板 {1}"]
 texts.added: ["{1} can now use the template {2}", "{1} 现在可以使用模板 {2}"]
