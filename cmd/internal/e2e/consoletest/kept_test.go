@@ -100,7 +100,7 @@ func TestOutageWithKeptTexts(t *testing.T) {
 		b.focus(`[data-count="3"] li:nth-child(2) input`, "")
 		run(b, chromedp.KeyEvent(" "))
 		b.inspect()
-		b.follow("#wordings button", b.say("Only the ticked", "只处理勾选"))
+		b.follow("#wordings button", b.say("Only the selected", "只处理勾选"))
 		b.see("#wordings li", "7002")
 		b.press("#wordings summary", b.say("Discard", "丢弃"))
 		b.inspect()
