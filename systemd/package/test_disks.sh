@@ -4,6 +4,13 @@ data=/var/lib/smppbridge
 logs=/var/log/smppbridge
 as_collector() { setpriv --reuid nobody --regid nogroup --clear-groups "$@"; }
 
+# While doctor reads the journal, the next start may have begun without logging its error yet.
+# Doctor then quotes only the last exit status, so the caller must retry.
+doctor_quotes_the_error() {
+	if smppctl doctor --offline >doctor.log; then return 1; fi
+	grep -A 1 "^FAIL .* keeps restarting" doctor.log | grep "last error: .*Device or resource busy"
+}
+
 step "doctor names a volume that the service is not set up for"
 systemctl stop smppbridged
 mv "$(realpath $data)" /volume
@@ -11,9 +18,8 @@ rm $data
 mkdir $data
 mount --bind /volume $data
 if systemctl start smppbridged 2>/dev/null; then false; fi
-if smppctl doctor --offline >doctor.log; then false; fi
+wait_for doctor_quotes_the_error
 systemctl stop smppbridged
-grep -A 1 "^FAIL .* keeps restarting" doctor.log | grep "last error: .*Device or resource busy"
 grep -A 1 "^FAIL .* $data is a mount point" doctor.log | grep "Run: /usr/share/smppbridge/setup"
 
 step "without the volume, setup prepares no empty data directory"
