@@ -197,7 +197,8 @@ func (j *judge) mayEndUnknown(m *message, life span) bool {
 func (j *judge) mayMistakeOtherSMS(m *message, life span) bool {
 	older := 30*sec + 3*sec // The provider's times have whole seconds.
 	wrongClock := slices.ContainsFunc(j.faults, func(f *fault) bool { return f.kind == clockSteps && f.from < life.to })
-	oneLeader := slices.ContainsFunc(j.terms, func(t *term) bool { return t.contains(life) })
+	ownStamps := span{life.from - commitWithin, life.to} // A leader trusts only the timestamps after its first commit.
+	oneLeader := slices.ContainsFunc(j.terms, func(t *term) bool { return t.contains(ownStamps) })
 	if wrongClock || !oneLeader {
 		older = 25 * time.Minute
 	}
