@@ -7,7 +7,10 @@ as_collector() { setpriv --reuid nobody --regid nogroup --clear-groups "$@"; }
 # While doctor reads the journal, the next start may have begun without logging its error yet.
 # Doctor then quotes only the last exit status, so the caller must retry.
 doctor_quotes_the_error() {
-	if smppctl doctor --offline >doctor.log; then return 1; fi
+	if smppctl doctor --offline >doctor.log; then
+		echo "FAIL: doctor passes a service that cannot start"
+		exit 1
+	fi
 	grep -A 1 "^FAIL .* keeps restarting" doctor.log | grep "last error: .*Device or resource busy"
 }
 
