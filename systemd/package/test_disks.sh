@@ -8,6 +8,7 @@ as_collector() { setpriv --reuid nobody --regid nogroup --clear-groups "$@"; }
 # Doctor then quotes only the last exit status, so the caller must retry.
 doctor_quotes_the_error() {
 	if smppctl doctor --offline >doctor.log; then
+		cat doctor.log
 		echo "FAIL: doctor passes a service that cannot start"
 		exit 1
 	fi
