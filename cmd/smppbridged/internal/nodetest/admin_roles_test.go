@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"io"
 	"net/http"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -24,7 +25,7 @@ type apiSite struct {
 	*System
 	document  []byte
 	validator *openapitest.Validator
-	values    []string          // placeholders and their values, such as "PHONE", "13800138000"
+	values    map[string]string // value for each placeholder, such as "13800138000" for "PHONE"
 	tokens    map[string]string // login token for each role
 }
 
@@ -34,7 +35,7 @@ func startAPISite(t *testing.T) *apiSite {
 	id := c.MustSubmit(Phone, "private")
 	c.Receipt(id)
 	accepted := awaitSteps(s.System, id, "accepted call answer ended receipt").AcceptedAt
-	s.values = []string{"MESSAGE", id, "DAY", accepted.In(configs.ChinaTime).Format("2006-01-02"), "PHONE", Phone}
+	s.values = map[string]string{"MESSAGE": id, "DAY": accepted.In(configs.ChinaTime).Format("2006-01-02"), "PHONE": Phone}
 	// The node refuses this submit, because the account "otp" has no matching template. This
 	// gives the admin API a refusal to list.
 	s.Bind("otp", smpp.Transmitter).submit(Phone, "private")
@@ -52,7 +53,7 @@ func (s *apiSite) addUsers() {
 	for _, role := range []string{"admin", "operate"} {
 		s.tokens[role] = answerTo[adminapi.User](s, "admin", `POST /v1/users {"name":"`+role+`1","role":"`+role+`","token":true}`).Secret
 	}
-	s.values = append(s.values, "PASSWORD", answerTo[adminapi.User](s, "admin", `POST /v1/users {"name":"view1","role":"view"}`).Secret)
+	s.values["PASSWORD"] = answerTo[adminapi.User](s, "admin", `POST /v1/users {"name":"view1","role":"view"}`).Secret
 	s.logInViewer()
 }
 
@@ -60,9 +61,16 @@ func (s *apiSite) logInViewer() {
 	s.tokens["view"] = answerTo[adminapi.Login](s, "none", `POST /v1/login {"name":"view1","password":"PASSWORD"}`).Token
 }
 
-// newRequest parses "METHOD TARGET [BODY]" and replaces the placeholders.
+// base64URLWord matches a whole cursor or token, or an ordinary word.
+var base64URLWord = regexp.MustCompile(`[\w-]+`)
+
+// newRequest parses "METHOD TARGET [BODY]" and replaces the placeholders. Only whole words are
+// replaced, because a random cursor can contain "DAY".
 func (s *apiSite) newRequest(line string) (*http.Request, string) {
-	method, rest, _ := strings.Cut(strings.NewReplacer(s.values...).Replace(line), " ")
+	line = base64URLWord.ReplaceAllStringFunc(line, func(word string) string {
+		return cmp.Or(s.values[word], word)
+	})
+	method, rest, _ := strings.Cut(line, " ")
 	target, body, _ := strings.Cut(rest, " ")
 	req, err := http.NewRequestWithContext(s.T.Context(), method, "http://"+s.HTTPAddr.String()+target, strings.NewReader(body))
 	if err != nil {

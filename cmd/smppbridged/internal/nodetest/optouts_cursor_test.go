@@ -27,3 +27,14 @@ func TestCursorOfMaskedOptOutsHidesTheNumber(t *testing.T) {
 		s.expect(http.StatusBadRequest, "view", list+base64.RawURLEncoding.EncodeToString([]byte("13950000000")))
 	})
 }
+
+// An encrypted cursor is random text, so it can contain the name of a placeholder.
+func TestHarnessKeepsCursorsIntact(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		s := startAPISite(t)
+		for _, cursor := range []string{"coDAYKYnv", "co-DAY-KY", "DAY_KYnv", "co3DAY"} {
+			req, _ := s.newRequest("GET /v1/optouts?phone=PHONE&after=" + cursor)
+			Want(t, "query", req.URL.RawQuery, "phone="+Phone+"&after="+cursor)
+		}
+	})
+}
