@@ -134,7 +134,11 @@ func settlePair(t *txn, n, partner Number) {
 		return
 	}
 	first, second := &pairedSMS{number: min(n, partner)}, &pairedSMS{number: max(n, partner)}
-	first.Status, _ = t.status(first.number)
+	var exists bool
+	first.Status, exists = t.status(first.number)
+	if !exists {
+		return // Purge deletes the first SMS before the second, and only after the pair has ended.
+	}
 	second.Status, _ = t.status(second.number)
 	if decisive := decisiveSMS(first, second); decisive != nil && !first.Decisive && !second.Decisive {
 		publishResult(t, first, decisive)

@@ -248,3 +248,23 @@ func TestPairEndsAfterItsFirstAttemptIsPurged(t *testing.T) {
 		t.Errorf("%d receipts, %d results counted; want 2 receipts and a result", receipts, counted)
 	}
 }
+
+func TestCancelAfterTheFirstSMSIsPurged(t *testing.T) {
+	p := newPairTest(t, 0)
+	p.begin(p.pair[1])
+	for _, n := range p.pair {
+		p.report(DeliveryReport{Number: n, Attempt: p.status(n).Attempt, Ending: EndDelivered})
+	}
+	p.takeReceipts()
+	p.apply(&Purge{Before: p.now + 1})
+	if _, _, err := p.Lookup(p.pair[0]); err == nil {
+		t.Fatal("the first SMS was not purged")
+	}
+	p.want(p.pair[1], StateFinal, 0)
+
+	p.apply(&SecondWay{Cancel: p.pair[:]})
+
+	if receipts := p.outbox("bank"); len(receipts) != 0 {
+		t.Errorf("got the further receipts %+v, want none", receipts)
+	}
+}
