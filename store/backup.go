@@ -58,14 +58,15 @@ func endsWithChecksum(b []byte) bool {
 // BackupSize returns how many bytes WriteBackup writes.
 func (n *Snapshot) BackupSize() int64 { return backupLabel{stateSize: n.Size}.fileSize() }
 
-// WriteBackup writes the snapshot with checksums, and without deleted data.
+// WriteBackup writes the snapshot with checksums, and without deleted data. It checks the
+// structure of the file before its first write.
 func (n *Snapshot) WriteBackup(w io.Writer) error {
 	if n.tx == nil {
 		return fmt.Errorf("write backup: %w", ErrClosed)
 	}
 	b := &backupWriter{w: w, file: n.file.pages, label: backupLabel{n.Size, int64(n.file.pageSize)}}
 	if _, err := n.WriteTo(b); err != nil {
-		return err
+		return markDamage(err)
 	}
 	_, err := w.Write(appendChecksum(b.sums, b.sums))
 	return err
@@ -84,15 +85,17 @@ type backupWriter struct {
 }
 
 func (b *backupWriter) Write(p []byte) (n int, err error) {
-	for n < len(p) && err == nil {
+	for n < len(p) {
 		part := min(len(p)-n, backupBlock-len(b.block))
 		b.block = append(b.block, p[n:n+part]...)
-		n += part
 		if len(b.block) == backupBlock || b.offset+int64(len(b.block)) == b.label.stateSize {
-			err = b.flush()
+			if err := b.flush(); err != nil {
+				return n, err // With a full count, bbolt's io.CopyN would drop the error of the last block.
+			}
 		}
+		n += part
 	}
-	return n, err
+	return n, nil
 }
 
 func (b *backupWriter) flush() (err error) {

@@ -32,9 +32,13 @@ func (s *Store) Snapshot() (*Snapshot, error) {
 		f.readers.Done()
 		return nil, fmt.Errorf("snapshot: %w", err)
 	}
-	h, err := readHeader(tx)
+	var h header
+	err = guard(func() (err error) {
+		h, err = readHeader(tx)
+		return err
+	})
 	if err != nil {
-		err = rollback(tx, err)
+		err = rollback(tx, markDamage(err))
 		f.readers.Done()
 		return nil, fmt.Errorf("snapshot: %w", err)
 	}

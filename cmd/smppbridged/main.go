@@ -37,6 +37,7 @@ import (
 	"smppbridge/cmd/internal/terminal"
 	"smppbridge/cmd/internal/unit"
 	"smppbridge/cmd/manual"
+	"smppbridge/cmd/smppbridged/internal/damage"
 	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/cmd/smppbridged/internal/service"
 	"smppbridge/store"
@@ -73,7 +74,7 @@ func main() {
 			err = fmt.Errorf("%w\n%s", err, unit.DoctorHint)
 		}
 		if isDamage(err) {
-			err = fmt.Errorf("%w; %s", err, damageAdvice)
+			err = fmt.Errorf("%w; %s", err, damage.Advice)
 		}
 		stderr.close(fmt.Sprintln(unit.ErrorPrefix, err))
 		os.Exit(exitCode(err))
@@ -98,12 +99,9 @@ func exitCode(err error) int {
 	return exitFailed
 }
 
-const damageAdvice = `see "Damaged files" in the manual's recovery.md`
-
 // isDamage reports whether the state file or the Raft log is damaged, or they do not belong together.
 func isDamage(err error) bool {
-	var file interface{ Damaged() bool }
-	return errors.As(err, &file) && file.Damaged() || errors.Is(err, cluster.ErrLogLost)
+	return damage.Is(err) || errors.Is(err, cluster.ErrLogLost)
 }
 
 func newRoot() *cobra.Command {

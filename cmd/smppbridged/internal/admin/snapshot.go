@@ -2,11 +2,15 @@ package admin
 
 import (
 	"context"
+	"errors"
+	"io"
 	"net/http"
 	"strconv"
+	"syscall"
 	"time"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/smppbridged/internal/damage"
 	"smppbridge/store"
 )
 
@@ -49,7 +53,7 @@ func (s *Server) sendSnapshot(r request) error {
 	cancel()
 	snap, err := s.Store.Snapshot()
 	if err != nil {
-		return err
+		return s.snapshotFailed(r, err)
 	}
 	defer snap.Close()
 	h := r.W.Header()
@@ -60,12 +64,41 @@ func (s *Server) sendSnapshot(r request) error {
 		h.Set(adminapi.HeaderStale, stale.Error())
 	}
 	defer s.abortAtEnd(r)()
-	if err := snap.WriteBackup(r.W); err != nil {
-		s.Log.WarnContext(r.Context(), "snapshot not sent", "err", err)
-		panic(http.ErrAbortHandler) // Abort the response, so that the client notices the incomplete backup.
+	body := &responseBody{w: r.W}
+	if err := snap.WriteBackup(body); err != nil {
+		err = s.snapshotFailed(r, err)
+		if body.begun {
+			panic(http.ErrAbortHandler) // Abort the response, so that the client notices the incomplete backup.
+		}
+		h.Del("Content-Length")
+		return err
 	}
 	s.Log.InfoContext(r.Context(), "snapshot sent", "index", snap.Index, "octets", snap.BackupSize())
 	return nil
+}
+
+// snapshotFailed logs why a backup failed, because the client may be an unwatched cron job. It
+// returns the error for the client.
+func (s *Server) snapshotFailed(r request, err error) error {
+	needsRepair := damage.Is(err) || errors.Is(err, syscall.EIO)
+	if !needsRepair {
+		s.Log.WarnContext(r.Context(), "snapshot not sent", "err", err)
+		return err
+	}
+	err = adminapi.Refuse(http.StatusInternalServerError, "back up state.db: %w; %s", err, damage.Advice)
+	s.Log.ErrorContext(r.Context(), "snapshot not sent", "err", err)
+	return err
+}
+
+// A responseBody records whether the response has begun. Until then, an error can replace it.
+type responseBody struct {
+	w     io.Writer
+	begun bool
+}
+
+func (b *responseBody) Write(p []byte) (int, error) {
+	b.begun = true
+	return b.w.Write(p)
 }
 
 // abortAtEnd makes a download fail when the node begins to stop. An open snapshot would prevent
