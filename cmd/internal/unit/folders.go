@@ -4,6 +4,8 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+
+	"smppbridge/cmd/internal/runas"
 )
 
 // A folder is a place that a directive lets systemd create.
@@ -35,7 +37,7 @@ func (u Unit) paths(f folder) (paths []string) {
 }
 
 // Managed returns the folder around path that systemd creates for the service, or "". If such a
-// folder has another owner, systemd gives it to the service with all its content.
+// folder has another owner, systemd gives it to the service with all its content, unless it is Mapped.
 func (u Unit) Managed(path string) string {
 	var dirs []string
 	for _, f := range folders {
@@ -45,6 +47,29 @@ func (u Unit) Managed(path string) string {
 		}
 	}
 	return around(path, dirs...)
+}
+
+// Mapped returns the managed folder around path if systemd leaves it to the user nobody, or else "".
+// The service sees nobody's files there as its own, and can change no others, not even those of its
+// own user. See "id-mapped mounts" in systemd.exec(5).
+func (u Unit) Mapped(path string) string {
+	dir := u.Managed(path)
+	if dir == "" || u.Systemd < idMappingSince || !BelongsToNobody(dir) {
+		return ""
+	}
+	if around(Resolve(path), Resolve(dir)) == "" {
+		return "" // A link leads out of the mount.
+	}
+	return dir
+}
+
+// NobodyID is the number of the user nobody and of its group.
+const NobodyID = 65534
+
+// BelongsToNobody reports whether path has the user and the group that the files of a Mapped folder need.
+func BelongsToNobody(path string) bool {
+	owner, err := runas.Owner(path)
+	return err == nil && owner.ID == NobodyID && owner.Group == NobodyID
 }
 
 // Unprepared returns the shipped unit's folders that the service cannot use until the script "setup"

@@ -19,6 +19,7 @@ const (
 	strictSince      = 232 // ProtectSystem=strict
 	directoriesSince = 235 // StateDirectory and LogsDirectory
 	credentialsSince = 247 // LoadCredential
+	idMappingSince   = 257 // ID-mapped mounts for StateDirectory and LogsDirectory
 )
 
 // These are the folders of the shipped unit.
@@ -26,6 +27,9 @@ const (
 	DataDir = "/var/lib/smppbridge"
 	LogsDir = "/var/log/smppbridge"
 )
+
+// CollectedLogsDir is where the manual moves LogsDir, so that a log collector can read it.
+const CollectedLogsDir = "/var/log/smppbridge-messages"
 
 // DropInDir holds the local changes to the unit.
 const DropInDir = "/etc/systemd/system/smppbridged.service.d"

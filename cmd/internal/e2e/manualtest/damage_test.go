@@ -22,7 +22,7 @@ const asInstalled = `smppbridged() { timeout 170 smppbridged "$@" --config /etc/
 install() { command install "${@:3}"; }
 `
 
-var inlineCommand = regexp.MustCompile("`((?:smppbridged|smppctl|install|systemctl) [^`]+)`")
+var inlineCommand = regexp.MustCompile("`((?:smppbridged|smppctl|install|chown|systemctl) [^`]+)`")
 
 // damageSteps returns the steps in a row of the table "Damaged files".
 func damageSteps(t *testing.T, row int) string {

@@ -15,5 +15,5 @@ steps.user.how: ["Until then, the console needs no login. Run on the node: smppc
 steps.chat: ["Connect a chat group", "配置群通知"]
 steps.chat.how: ["A robot of DingTalk, WeCom or Feishu then tells you when messages stop arriving.", "短信发不出去时，钉钉、企业微信或飞书的群机器人会通知您。"]
 steps.backup: ["Make the first backup", "完成首次备份"]
-steps.backup.how: ["You need one to rebuild a failed server. Run the manual's commands every day, and copy the files to another machine.", "服务器损坏后要靠备份恢复。请每天运行手册中的备份命令，并把文件复制到另一台机器。"]
+steps.backup.how: ["You need one to rebuild a failed server. Run the manual's commands twice a day, and copy the files to another machine.", "服务器损坏后要靠备份恢复。请每天运行两次手册中的备份命令，并把文件复制到另一台机器。"]
 steps.asked: ["The delivery reports of route {1} arrive only through polling, so delivery receipts are late. With Alibaba Cloud, turn on the queue SmsReport in its console, and add its name to “queues” in the policy. It needs no public address and no certificate.", "通道 {1} 的状态报告只能靠节点主动查询获得，因此回执较慢。如果使用阿里云，建议在其控制台开启 SmsReport 消息队列，并把队列名称写入策略的 queues。队列不需要公网地址，也不需要证书。"]

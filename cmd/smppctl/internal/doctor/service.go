@@ -229,12 +229,16 @@ func (d *doctor) folderAdvice(dir string) string {
 	create := "install -d -m 0700 " + targetWord(dir) + " && " + d.Service.giveCommand(dir)
 	holdsData := dir == d.cfg.DataDir || d.isCore(dir)
 	switch {
+	case d.Service.Unit.Mapped(dir) != "":
+		return d.sprintf("Run: %s", d.Service.giveCommand(dir))
 	case !d.isOwn(dir) && isLink(dir):
 		return d.sprintf(linkAdvice, unit.Resolve(dir), dir)
 	case !d.isOwn(dir):
 		return d.sprintf(sharedAdvice, d.File, filepath.Join(dir, "smppbridge"))
 	case holdsData && !hasState(dir): // In the place of a missing disk, the node would begin with empty data.
 		return d.sprintf(createAdvice, create)
+	case !holdsData && isDir(dir): // A new mode would disable a collector's ACL.
+		return d.sprintf("Run: %s", d.Service.giveCommand(dir))
 	}
 	return d.sprintf("Run: %s", create)
 }
@@ -249,7 +253,8 @@ func (d *doctor) isOwn(path string) bool {
 	owner, err := runas.Owner(target)
 	isServices := err == nil && owner.ID == d.Service.User.ID
 	isCoreEntry := d.isCore(path) && (name == filepath.Base(path) || isServices)
-	return isNew || hasState(target) || isCoreEntry || name == "smppbridge"
+	hasOurName := name == "smppbridge" || name == filepath.Base(unit.CollectedLogsDir)
+	return isNew || hasState(target) || isCoreEntry || hasOurName
 }
 
 func hasState(dir string) bool { return unix.Access(filepath.Join(dir, "state.db"), unix.F_OK) == nil }
@@ -271,7 +276,13 @@ func (d *doctor) isCore(path string) bool {
 
 // giveCommand returns the command that makes a file, or a folder with its content, the service's own.
 func (s *Service) giveCommand(path string) string {
-	return fmt.Sprintf("chown -R %s: %s && chmod -R u+rwX %[2]s", s.UserName, targetWord(path))
+	// systemd ends a mapping at the next start, and only if the whole folder has the new owner.
+	mapped := s.Unit.Mapped(path)
+	give := fmt.Sprintf("chown -R %s: %s && chmod -R u+rwX %[2]s", s.UserName, targetWord(cmp.Or(mapped, path)))
+	if mapped != "" && s.Active {
+		return "systemctl stop smppbridged && " + give + " && systemctl start smppbridged"
+	}
+	return give
 }
 
 // tryContent reports the first file at or below root that the service cannot change. It prefers
@@ -345,9 +356,16 @@ func (d *doctor) closedParent(path string) (closed string) {
 
 // denied reports whether the service's user lacks the given access to path.
 func (d *doctor) denied(path string, access uint32) (denied bool) {
+	user := d.Service.User
+	if d.Service.Unit.Mapped(path) != "" {
+		if access&unix.W_OK != 0 && !unit.BelongsToNobody(path) {
+			return true
+		}
+		user = runas.User{ID: unit.NobodyID, Group: unit.NobodyID}
+	}
 	from := unix.AT_FDCWD
 	if managed := d.Service.Unit.Managed(path); managed != "" {
-		if owner, _ := runas.Owner(managed); owner.ID != d.Service.User.ID {
+		if owner, _ := runas.Owner(managed); owner.ID != user.ID {
 			return false // systemd will change the owner.
 		}
 		// The folder lies in /var/lib/private, which only root and the running service can pass.
@@ -359,7 +377,7 @@ func (d *doctor) denied(path string, access uint32) (denied bool) {
 		from = int(dir.Fd())
 		path, _ = filepath.Rel(managed, path) // The path is inside.
 	}
-	_ = d.Service.User.Try(func() { // checkService has seen that this works.
+	_ = user.Try(func() { // checkService has seen that this works.
 		denied = errors.Is(unix.Faccessat(from, path, access, 0), fs.ErrPermission)
 	})
 	return denied

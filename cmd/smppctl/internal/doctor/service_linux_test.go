@@ -44,13 +44,7 @@ func TestFilesAreTriedAsTheService(t *testing.T) {
 		foreignJournal = "fail cannot write ./data/journal Other programs may use ./policy."
 		foreignState = "fail cannot write ./data/state.db Other programs may use ./program."
 	}
-	for _, tt := range []struct {
-		systemd      int
-		unit, damage string
-		running      bool
-		byHand       bool
-		want         string // the start of the only finding
-	}{
+	for _, tt := range []serviceCase{
 		{systemd: 219},
 		{systemd: 219, damage: "chmod 0 key", want: "fail cannot read ./key Run: chown root:"},
 		{systemd: 247, damage: "chmod 0 key"},
@@ -73,7 +67,7 @@ func TestFilesAreTriedAsTheService(t *testing.T) {
 		{systemd: 219, damage: "mkdir -m 555 backup; ln -s ../backup data"},
 		{systemd: 219, damage: "rm -r data/*; chmod 555 data", want: "fail cannot write ./data If its disk is mounted, run: install -d"},
 		{systemd: 219, damage: "rm log/*; chmod 555 log", want: "warn cannot write ./log Other programs"},
-		{systemd: 219, damage: "mv log smppbridge; sed -i s,/log/,/smppbridge/, node.yaml; chmod 555 smppbridge", want: "warn cannot write ./smppbridge Run: install -d"},
+		{systemd: 219, damage: "mv log smppbridge; sed -i s,/log/,/smppbridge/, node.yaml; chmod 555 smppbridge", want: "warn cannot write ./smppbridge Run: chown -R sms: ./smppbridge "},
 		{systemd: 219, damage: "mkdir -m 0 data/lost+found"},
 		{systemd: 252, damage: "rm -r data; ln -s disk/sms data", want: "fail cannot write ./data If its disk is mounted, run: install -d -m 0700 ./disk/sms && chown -R sms: ./disk/sms "},
 		{systemd: 252, damage: "rm -r data; mkdir -p disk/lost+found; ln -s disk data; chmod 555 disk", want: "fail cannot write ./data If its disk is mounted"},
@@ -97,33 +91,85 @@ func TestFilesAreTriedAsTheService(t *testing.T) {
 		{systemd: 232, unit: "ProtectSystem=strict\nReadWritePaths=./log ./data", damage: "mv data/raft .; ln -s ../raft data", want: "fail cannot write ./data/raft Run `systemctl edit"},
 		{systemd: 232, unit: "ProtectSystem=strict\nReadWritePaths=./log", want: "fail cannot write ./data Run `systemctl edit"},
 	} {
-		dir, err := os.MkdirTemp("/tmp", "doctor") // Another user cannot enter t.TempDir.
-		if err != nil {
-			t.Fatal(err)
-		}
-		t.Cleanup(func() { shell(t, dir, `chmod -R u+rwX . && rm -r "$PWD"`) })
-		shell(t, dir, serviceFolder+tt.damage)
-		d := doctor{Options: Options{File: filepath.Join(dir, "node.yaml"), Service: &Service{
-			Unit:     unit.Parse(fmt.Sprint("systemd ", tt.systemd), strings.NewReplacer("../", "../", "./", dir+"/").Replace(tt.unit)),
-			User:     user,
-			UserName: "sms",
-			Active:   tt.running && !tt.byHand,
-		}}}
-		if !d.checkConfiguration() {
-			t.Fatal(d.findings)
-		}
-		if tt.running {
-			d.running.DataDir = d.cfg.DataDir
-		}
-		d.findings = nil
-		d.checkService()
-		got := ""
-		for _, f := range d.findings {
-			got += strings.NewReplacer(dir, ".", "the service's user ", "").Replace(fmt.Sprintln(f.Result, f.Text, f.Advice))
-		}
-		if len(d.findings) != min(len(tt.want), 1) || !strings.HasPrefix(got, tt.want) {
-			t.Errorf("%+v: got %q", tt, got)
-		}
+		tt.check(t, user)
+	}
+}
+
+// From version 257 on, systemd gives its folders to nobody, and maps that user to the service's.
+func TestFoldersThatSystemdGaveToNobody(t *testing.T) {
+	user := runas.User{ID: 999, Group: 999}
+	if os.Geteuid() != 0 || user.Try(func() {}) != nil {
+		t.Skip("needs root")
+	}
+	const (
+		managed  = "StateDirectory=../.././data\nLogsDirectory=../.././log"
+		giveData = "chown -R sms: ./data && chmod -R u+rwX ./data"
+		badState = "fail cannot write ./data/state.db Run: " + giveData + "\n"
+	)
+	for _, tt := range []serviceCase{
+		{},
+		{damage: "chown 999 data/state.db", want: badState},
+		{damage: "chgrp 0 data/state.db", want: badState},
+		{damage: "chmod 400 data/state.db", want: badState},
+		{damage: "chown 999 data/state.db", systemd: 256},
+		{damage: "chown -R 999:999 data"},
+		{damage: "chown -R 0:0 data"},
+		{damage: "mv data/raft .; ln -s ../raft data; chown -R 999:999 raft"},
+		{damage: "chown 999 log/messages.log", want: "warn cannot write ./log/messages.log Run: chown -R sms: ./log "},
+		{damage: "mkdir log/sub; sed -i s,/log/,/log/sub/, node.yaml", want: "warn cannot write ./log/sub Run: chown -R sms: ./log "},
+		{damage: "mkdir data/journal", running: true,
+			want: "warn cannot write ./data/journal Run: systemctl stop smppbridged && " + giveData + " && systemctl start smppbridged\n"},
+		{damage: "mv log smppbridge-messages; ln -s smppbridge-messages log", unit: "LogsDirectory=",
+			want: "warn cannot write ./log Run: chown -R sms: ./smppbridge-messages "},
+		{damage: "mv data disk; ln -s disk data", unit: "StateDirectory=", enabled: true,
+			want: "fail cannot write ./data Run: install -d -m 0700 ./disk && chown -R sms: ./disk "},
+	} {
+		tt.systemd = cmp.Or(tt.systemd, 257)
+		tt.unit = managed + "\n" + tt.unit
+		tt.damage = "chown -R 65534:65534 data log; chmod -R go= data log\n" + tt.damage
+		tt.check(t, user)
+	}
+}
+
+// A serviceCase is a change to serviceFolder, and what doctor says about it.
+type serviceCase struct {
+	systemd      int
+	unit, damage string
+	running      bool
+	enabled      bool
+	byHand       bool
+	want         string // the start of the only finding
+}
+
+func (tt serviceCase) check(t *testing.T, user runas.User) {
+	t.Helper()
+	dir, err := os.MkdirTemp("/tmp", "doctor") // Another user cannot enter t.TempDir.
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { shell(t, dir, `chmod -R u+rwX . && rm -r "$PWD"`) })
+	shell(t, dir, serviceFolder+tt.damage)
+	d := doctor{Options: Options{File: filepath.Join(dir, "node.yaml"), Service: &Service{
+		Unit:     unit.Parse(fmt.Sprint("systemd ", tt.systemd), strings.NewReplacer("../", "../", "./", dir+"/").Replace(tt.unit)),
+		User:     user,
+		UserName: "sms",
+		Enabled:  tt.enabled,
+		Active:   tt.running && !tt.byHand,
+	}}}
+	if !d.checkConfiguration() {
+		t.Fatal(d.findings)
+	}
+	if tt.running {
+		d.running.DataDir = d.cfg.DataDir
+	}
+	d.findings = nil
+	d.checkService()
+	got := ""
+	for _, f := range d.findings {
+		got += strings.NewReplacer(dir, ".", "the service's user ", "").Replace(fmt.Sprintln(f.Result, f.Text, f.Advice))
+	}
+	if len(d.findings) != min(len(tt.want), 1) || !strings.HasPrefix(got, tt.want) {
+		t.Errorf("%+v: got %q", tt, got)
 	}
 }
 
