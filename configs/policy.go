@@ -11,6 +11,9 @@ type Policy struct {
 	Routes     []Route          `yaml:"routes"`     // connections to the providers that send the messages
 	Queues     []Queue          `yaml:"queues"`     // message queues to read delivery reports and incoming messages from; empty = Alibaba Cloud pushes them
 
+	// retired SignNames that clients still submit, each with its replacement; empty = none
+	FormerSignatures []FormerSignature `yaml:"former_signatures" since:"10"`
+
 	Caps []Cap `yaml:"caps"` // volume limits on accepted messages by phone number prefix, template or account; empty = none
 
 	Dialects []Dialect `yaml:"dialects" since:"5"` // emulations of other gateways' send URLs, served by the HTTP API; empty = none
@@ -141,6 +144,12 @@ type Receipt struct {
 	// spread receipts over all binds and nodes, instead of preferring the bind that submitted
 	// the message
 	AnyBind bool `yaml:"any_bind"`
+}
+
+// A FormerSignature is a signature that another one has replaced.
+type FormerSignature struct {
+	Name string `yaml:"name"` // SignName that clients submit, without 【】; it must not be in "signatures"
+	Use  string `yaml:"use"`  // SignName that is sent instead; it must be in "signatures"
 }
 
 // A Template is a message template that Alibaba Cloud has approved.

@@ -211,6 +211,13 @@ signatures:
   - 速通银行
   - 速通信用卡
 
+# retired SignNames that clients still submit, each with its replacement; empty = none
+former_signatures:
+  # SignName that clients submit, without 【】; it must not be in "signatures"
+  - name: 速通钱包
+    # SignName that is sent instead; it must be in "signatures"
+    use: 速通银行
+
 # approved templates
 templates:
   # TemplateCode that Alibaba Cloud has assigned; other settings refer to the template by this code

@@ -50,6 +50,7 @@ func (p *Policy) check(c *checker) {
 	pc := &policyCheck{checker: c, Policy: p,
 		signatures: map[string]bool{}, templates: map[string]*Template{}, routes: map[string]bool{}, destCodes: map[string]bool{}}
 	pc.checkSignatures()
+	pc.checkFormerSignatures()
 	for _, name := range sortedKeys(p.Classes) {
 		pc.checkClass("classes."+name, name)
 	}

@@ -70,6 +70,9 @@ func textWarnings(p *Policy) (w []error) {
 	for i, name := range p.Signatures {
 		quotes(fmt.Sprintf("signatures[%d]", i), name)
 	}
+	for i, former := range p.FormerSignatures {
+		quotes(fmt.Sprintf("former_signatures[%d].name", i), former.Name)
+	}
 	for i := range p.Templates {
 		t := &p.Templates[i]
 		for _, field := range [][2]string{{"text", t.Text}, {"approved_text", t.ApprovedText}} {

@@ -116,10 +116,13 @@ func (r *request) noteRepeat(n store.Number) error {
 		return nil
 	}
 	keys := keysOf(&m)
-	if a := r.Policy.Load().Accounts[m.Account]; a != nil && len(m.Parts) > 0 {
-		if _, err := a.MatchJoined(&m); err == nil {
-			keys = append(keys, keysOf(&m)...)
+	if a := r.Policy.Load().Accounts[m.Account]; a != nil {
+		// Add the keys that a copy would have under today's policy.
+		m.SignName = a.TemplateSet.CurrentSignature(m.SignName)
+		if len(m.Parts) > 0 {
+			_, _ = a.MatchJoined(&m) // Without a match, m keeps its content.
 		}
+		keys = append(keys, keysOf(&m)...)
 	}
 	for _, key := range keys {
 		if m.SendAt > r.Node.Now().UnixMilli() {

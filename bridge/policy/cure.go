@@ -96,6 +96,7 @@ func (c *Current) templateCure(a *Account, text string) string {
 	if c.hooks.Approved == nil {
 		return ""
 	}
+	text = a.TemplateSet.WithCurrentSignature(text) // The catalogs know no former signatures.
 	for _, set := range c.hooks.Approved() {
 		if len(text) > set.LongestText() {
 			continue

@@ -171,11 +171,17 @@ var (
 )
 
 // TemplateAndRoutes returns the template and the routes of a message. For a long message, it
-// matches the joined text and stores the result in m.
+// matches the joined text and stores the result in m. It also replaces a former signature in m.
 func (p *Policy) TemplateAndRoutes(m *store.Message) (*Template, RouteChoice, error) {
 	a := p.Accounts[m.Account]
 	if a == nil {
 		return nil, RouteChoice{}, ErrUnknownAccount
+	}
+	if sign := p.templateSet.CurrentSignature(m.SignName); sign != m.SignName {
+		if !a.mayUseSignature(sign) {
+			return nil, RouteChoice{}, errSignName
+		}
+		m.SignName = sign
 	}
 	t := p.Templates[m.TemplateCode]
 	if m.Params == "" {

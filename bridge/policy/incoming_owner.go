@@ -47,6 +47,9 @@ func newIncomingOwners(p *Policy, doc *configs.Policy) IncomingOwners {
 			in.bySignature[sign] = a
 		}
 	}
+	for _, former := range doc.FormerSignatures {
+		in.bySignature[former.Name] = in.bySignature[former.Use]
+	}
 	return in
 }
 

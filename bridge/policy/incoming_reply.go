@@ -53,7 +53,7 @@ func (c *Current) Assign(p *Policy, m *provider.IncomingMessage, at time.Time) (
 	if err != nil {
 		return to, err
 	}
-	sent = answerable(sent, m.SignName, at)
+	sent = p.answerable(sent, m.SignName, at)
 	if to.Owner == nil {
 		to.reply(p, sent, m.Text, choose)
 	}
@@ -126,12 +126,29 @@ func (to *Assignment) answers(p *Policy, s *store.SentMessage) {
 //
 // A reply can reach the bridge late, after newer messages were sent. These newer messages are
 // returned only if there are no older messages.
-func answerable(sent []store.SentMessage, sign string, at time.Time) []store.SentMessage {
-	sent = slices.DeleteFunc(sent, func(s store.SentMessage) bool {
-		return s.Route == configs.RouteDryRun || sign != "" && s.Message.SignName != "" && s.Message.SignName != sign
-	})
+func (p *Policy) answerable(sent []store.SentMessage, sign string, at time.Time) []store.SentMessage {
+	sent = slices.DeleteFunc(sent, func(s store.SentMessage) bool { return s.Route == configs.RouteDryRun })
+	if sign != "" {
+		sent = p.signedWith(sent, sign)
+	}
 	before := slices.IndexFunc(sent, func(s store.SentMessage) bool { return s.At <= at.Add(replySkew).UnixMilli() })
 	return sent[max(before, 0):]
+}
+
+// signedWith returns the messages that the recipient may have seen with a signature. A former
+// signature and its replacement count as one, because a queued message keeps its stored name. But
+// a reply to a former signature prefers the messages of that name: the replacement may be shared
+// with other accounts.
+func (p *Policy) signedWith(sent []store.SentMessage, sign string) []store.SentMessage {
+	current := p.templateSet.CurrentSignature(sign)
+	onlyFormer := current != sign && slices.ContainsFunc(sent, func(s store.SentMessage) bool { return s.Message.SignName == sign })
+	return slices.DeleteFunc(sent, func(s store.SentMessage) bool {
+		stored := s.Message.SignName
+		if stored == "" || stored == sign {
+			return false
+		}
+		return onlyFormer || p.templateSet.CurrentSignature(stored) != current
+	})
 }
 
 // classOfSent returns the class of a sent message, such as "promotion". The class is taken from

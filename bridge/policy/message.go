@@ -200,7 +200,7 @@ func (a *Account) fillFromText(msg *store.Message, text string, n namedContent) 
 		}
 		return nil, &smpp.StatusError{Status: status, Err: a.refuseText(a.withShortenCure(err, text, n), text, n.code)}
 	}
-	if n.sign != "" && match.SignName != n.sign {
+	if n.sign != "" && match.SignName != a.TemplateSet.CurrentSignature(n.sign) {
 		return nil, &smpp.StatusError{Status: smpp.StatusInvOptParamVal, Err: errOtherSign}
 	}
 	t := a.templateByCode[match.Code]

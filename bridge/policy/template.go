@@ -143,7 +143,7 @@ func (p *Policy) addTemplates(doc *configs.Policy) error {
 		}
 		p.Templates[t.Code] = a
 	}
-	var options []template.SetOption
+	options := []template.SetOption{template.FormerSignatures(doc.SignatureReplacements())}
 	if doc.RefuseTraditional {
 		options = append(options, template.RefuseTraditional())
 	}

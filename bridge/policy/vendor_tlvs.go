@@ -141,7 +141,7 @@ func (a *Account) fillFromParams(msg *store.Message, n namedContent) (*Template,
 	if err != nil {
 		return nil, &smpp.StatusError{Status: smpp.StatusInvOptParamVal, Err: err}
 	}
-	sign := n.sign
+	sign := a.TemplateSet.CurrentSignature(n.sign)
 	if sign == "" {
 		sign = a.SignName
 	}

@@ -55,7 +55,7 @@ func (s *Set) matchOnly(i int32, text string, opts Options) (Match, *NoMatch) {
 func (s *Set) LongestText() int {
 	const padding = 256 // extra bytes for white space around the text
 	sign, body := 0, 0
-	for _, name := range s.signNames {
+	for name := range s.signs {
 		sign = max(sign, len(openBracket)+len(name)+len(closeBracket))
 	}
 	for i := range s.templates {

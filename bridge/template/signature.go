@@ -85,6 +85,19 @@ func (s *Set) read(text string, allowed *Subset, keep sides) strippedText {
 	return r
 }
 
+// WithCurrentSignature rewrites a text that is signed with a former signature, so that it begins
+// with the replacement in 【】. It returns any other text unchanged.
+func (s *Set) WithCurrentSignature(text string) string {
+	r := s.read(text, nil, 0)
+	for name := range s.root.former {
+		wasRemoved := strings.Count(r.body, name) < strings.Count(text, name)
+		if wasRemoved && s.signs[name] == r.sign {
+			return openBracket + s.signNames[r.sign] + closeBracket + r.body
+		}
+	}
+	return text
+}
+
 // signNumber returns the index of a signature in s.signNames. It tolerates extra white space
 // inside the name.
 func (s *Set) signNumber(name string) (n int32, known bool) {

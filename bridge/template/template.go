@@ -25,8 +25,9 @@ type Set struct {
 	templates   []compiled       // in the order passed to New
 	byCode      map[string]int32 // maps a template code to its index in templates
 	byRank      []int32          // indexes of the templates, sorted from most to least specific
-	signs       map[string]int32 // maps a signature to its index in signNames
+	signs       map[string]int32 // maps a signature, or a former name of it, to its index in signNames
 	signNames   []string
+	former      map[string]string // the option FormerSignatures, which New adds to signs
 	index       bucket
 	normalIndex bucket            // index of the normalized patterns
 	words       func() *wordIndex // builds the word index on first use
@@ -60,6 +61,12 @@ type SetOption func(*Set)
 // variables. Use it only if Alibaba Cloud accepts such values from your account.
 func AnyCharacter() SetOption { return func(s *Set) { s.anyCharacter = true } }
 
+// FormerSignatures makes each key of replacements another spelling of the signature that it maps to.
+// A match has the name of that signature.
+func FormerSignatures(replacements map[string]string) SetOption {
+	return func(s *Set) { s.former = maps.Clone(replacements) }
+}
+
 // New compiles a Set. It does not retain the slices. The error lists every problem together
 // with the template's code. New detects:
 //
@@ -84,6 +91,14 @@ func New(templates []Template, signatures []string, options ...SetOption) (*Set,
 		if err := s.addSignature(name); err != nil {
 			faults = append(faults, err)
 		}
+	}
+	for _, name := range sortedKeys(s.former) {
+		n, known := s.signs[s.former[name]]
+		if !known {
+			faults = append(faults, textfile.Errorf("%s is not in signatures", s.former[name]))
+			continue
+		}
+		s.signs[name] = n
 	}
 	for i, t := range templates {
 		if err := s.addTemplate(t); err != nil {
@@ -251,10 +266,18 @@ func (s *Set) Rule(code, variable string) (VarRule, bool) {
 	return VarRule{}, false
 }
 
-// HasSignature reports whether the set has a signature of that name.
+// HasSignature reports whether the set has a signature with that name, or that former name.
 func (s *Set) HasSignature(name string) bool {
 	_, ok := s.signs[name]
 	return ok
+}
+
+// CurrentSignature returns the replacement of a former signature, and any other name unchanged.
+func (s *Set) CurrentSignature(name string) string {
+	if n, ok := s.signs[name]; ok {
+		return s.signNames[n]
+	}
+	return name
 }
 
 func sortedKeys[V any](m map[string]V) []string { return slices.Sorted(maps.Keys(m)) }

@@ -171,7 +171,8 @@ func TestWhatIsKept(t *testing.T) {
 }
 
 func TestNothingIsKeptBeforeTheUpgradeOrForAPausedPrefix(t *testing.T) {
-	inRigAt(t, store.Version-1, func(t *testing.T, r *rig) {
+	const beforeKeepUnmatched = 8
+	inRigAt(t, beforeKeepUnmatched, func(t *testing.T, r *rig) {
 		r.putKept("", "")
 		wantValue(t, "status", r.bind("lab", smpp.Transmitter).answer(labText), smpp.StatusInvDftMsgID)
 	})

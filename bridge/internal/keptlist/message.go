@@ -32,6 +32,7 @@ type message struct {
 	// of them. Either is 0 if it is unknown.
 	keys      [2]uint64
 	sign      string // "" if it is unknown
+	givenSign string // sign, before the policy's former_signatures were applied
 	ownSign   bool   // the client has named it
 	template  string
 	matchedBy *policy.Account // the rules that gave the template, if the state has none
@@ -57,7 +58,9 @@ func newMessage(it *store.DueItem) *message {
 }
 
 func (m *message) isStale(rules *policy.Account) bool {
-	return !m.purged && (!m.settled || m.matchedBy != nil && m.matchedBy != rules)
+	otherRules := m.matchedBy != nil && m.matchedBy != rules
+	otherSignature := m.sign != rules.TemplateSet.CurrentSignature(m.givenSign)
+	return !m.purged && (!m.settled || otherRules || otherSignature)
 }
 
 // describe fills in all that can change while a message is open, or with the policy.
@@ -81,16 +84,18 @@ func (l *List) describe(m *message, rules *policy.Account, stored *store.Message
 
 	m.sign, m.ownSign = cmp.Or(stored.SignName, matched.SignName), stored.SignName != ""
 	if !m.unmatched {
-		m.sign, m.ownSign = l.sentSignature(stored, text, m.sign)
+		m.sign, m.ownSign = l.sentSignature(rules, stored, text, m.sign)
 	}
-	m.sign = strings.Clone(m.sign)
+	m.givenSign = strings.Clone(m.sign)
+	m.sign = rules.TemplateSet.CurrentSignature(m.givenSign)
 	m.keys, m.template = [2]uint64{}, strings.Clone(matched.TemplateCode)
 	if text != "" {
 		m.keys[0] = maphash.String(l.seed, text)
 	}
 	if matched.Params != "" {
 		// A long text does not store the sign_name under which it was sent, so today's stands for it.
-		m.keys[1] = maphash.Comparable(l.seed, [...]string{matched.SignName, matched.TemplateCode, matched.Params})
+		sign := rules.TemplateSet.CurrentSignature(matched.SignName)
+		m.keys[1] = maphash.Comparable(l.seed, [...]string{sign, matched.TemplateCode, matched.Params})
 	}
 }
 

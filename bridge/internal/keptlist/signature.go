@@ -5,14 +5,16 @@ import (
 	"strings"
 	"unicode"
 
+	"smppbridge/bridge/policy"
 	"smppbridge/configs"
 	"smppbridge/store"
 )
 
 // sentSignature returns the signature of a message with a template, and whether its client has named
 // it. likely is the stored signature, or else that of today's policy.
-func (l *List) sentSignature(m *store.Message, text, likely string) (sign string, own bool) {
-	if text == "" || inBrackets(text, likely) { // Without a text, the message's keys decide alone.
+func (l *List) sentSignature(rules *policy.Account, m *store.Message, text, likely string) (sign string, own bool) {
+	isSigned := inBrackets(text, likely) || rules.TemplateSet.WithCurrentSignature(text) != text
+	if text == "" || isSigned { // Without a text, the message's keys decide alone.
 		return likely, false
 	}
 	usual, known := l.signNamesAt(m.PolicyVersion)[m.Account]

@@ -123,7 +123,7 @@ func Compile(p *configs.Policy) (*template.Set, error) {
 			return nil, err
 		}
 	}
-	var options []template.SetOption
+	options := []template.SetOption{template.FormerSignatures(p.SignatureReplacements())}
 	if p.RefuseTraditional {
 		options = append(options, template.RefuseTraditional())
 	}
