@@ -49,6 +49,21 @@ type Problem struct {
 	NextEnglish string    `json:"next_en,omitempty"` // the operator's next step
 	NextChinese string    `json:"next_zh,omitempty"`
 	RecoveredAt time.Time `json:"recovered_at,omitzero"` // set in Problems.Recovered
+
+	// Console is set if the console words the problem differently. Like Variant, it stays on its node.
+	Console Sentences `json:"-"`
+}
+
+// Sentences are the description and the next step of a problem.
+type Sentences struct{ English, Chinese, NextEnglish, NextChinese string }
+
+// Reworded returns p with other sentences, unless those are empty.
+func (p Problem) Reworded(s Sentences) Problem {
+	if s != (Sentences{}) {
+		p.English, p.NextEnglish = s.English, s.NextEnglish
+		p.Chinese, p.NextChinese = s.Chinese, s.NextChinese
+	}
+	return p
 }
 
 // In returns the description and the next step in the language "en" or "zh".

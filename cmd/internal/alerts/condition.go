@@ -220,12 +220,11 @@ func (c *Condition) Problem(object string, value float64, start time.Time) admin
 
 // ProblemWithBase is like Problem, for a sentence that may also name the base.
 func (c *Condition) ProblemWithBase(object string, value, base float64, start time.Time) adminapi.Problem {
-	en, zh := wording.Languages()[wording.English], wording.Languages()["zh"]
-	next := "next." + cmp.Or(c.Next, c.Name)
-	p := adminapi.Problem{
-		Name: c.FullName(), Severity: adminapi.SeverityWarning, Kind: c.About, Object: object, Since: start, Value: value,
-		English: c.sentence(en, object, value, base), NextEnglish: en.Text(next, object),
-		Chinese: c.sentence(zh, object, value, base), NextChinese: zh.Text(next, object),
+	p := adminapi.Problem{Name: c.FullName(), Severity: adminapi.SeverityWarning, Kind: c.About, Object: object, Since: start, Value: value}
+	released := c.sentences(wording.Languages(), object, value, base)
+	p = p.Reworded(released)
+	if console := c.sentences(wording.ForConsole(), object, value, base); console != released {
+		p.Console = console
 	}
 	if c.Serious {
 		p.Severity = adminapi.SeveritySerious
@@ -244,8 +243,18 @@ func (c *Condition) Quieted(p adminapi.Problem) adminapi.Problem {
 	if c.Quiet != "" {
 		all := wording.Languages()
 		p.English, p.Chinese = all[wording.English].Text("problem."+c.Quiet), all["zh"].Text("problem."+c.Quiet)
+		p.Console = adminapi.Sentences{}
 	}
 	return p
+}
+
+func (c *Condition) sentences(languages map[string]*wording.Language, object string, value, base float64) adminapi.Sentences {
+	en, zh := languages[wording.English], languages["zh"]
+	next := "next." + cmp.Or(c.Next, c.Name)
+	return adminapi.Sentences{
+		English: c.sentence(en, object, value, base), NextEnglish: en.Text(next, object),
+		Chinese: c.sentence(zh, object, value, base), NextChinese: zh.Text(next, object),
+	}
 }
 
 func (c *Condition) sentence(words *wording.Language, object string, value, base float64) string {

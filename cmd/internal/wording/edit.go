@@ -58,6 +58,9 @@ var ForConsole = sync.OnceValue(func() map[string]*Language {
 	return languages
 })
 
+// IsForConsole reports whether l comes from [ForConsole].
+func (l *Language) IsForConsole() bool { return l.console }
+
 // Names joins the first names of a list, and counts the others.
 func (l *Language) Names(list []string) string {
 	const shown = 20

@@ -115,3 +115,19 @@ func TestPagesWorkWithoutScripts(t *testing.T) {
 		b.see(".verdict.ok", "1")
 	})
 }
+
+func TestSidebarStaysInViewAndLeadsToTheManual(t *testing.T) {
+	withANode(t, func(t *testing.T, b *browser, n *node) {
+		b.open(n.console())
+		run(b, chromedp.EmulateViewport(desktopWidth, 600))
+		if scrolled := eval[float64](b, `scrollTo(0, 1e6); scrollY`); scrolled < 100 {
+			t.Fatalf("the page scrolls by %v pixels, want a longer page", scrolled)
+		}
+		const boxes = `[...document.querySelectorAll('nav a')].map(a => a.getBoundingClientRect())`
+		if !eval[bool](b, boxes+`.every(box => box.top >= 0 && box.bottom <= innerHeight)`) {
+			t.Error("at the end of the page, a link of the sidebar is out of view")
+		}
+		b.follow("nav a", b.say("Manual", "手册"))
+		b.see("#console", b.say("Console", "控制台"))
+	})
+}

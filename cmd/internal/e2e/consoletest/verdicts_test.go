@@ -117,7 +117,7 @@ func TestTheWorstOf200AccountsComeFirst(t *testing.T) {
 		b.follow("main form button", "")
 		b.see("#accounts tr:only-child:has(.badge.ok)", "ward189")
 
-		b.follow("nav a", b.say("Move", "迁移"))
+		b.follow("nav a", b.say("Moving a system", "迁移旧系统"))
 		b.inspect()
 		b.follow("#move-choice a", "ward189")
 		b.seeNext("upload")

@@ -147,7 +147,18 @@ func (s *Server) problems(r request, _ empty) (adminapi.Problems, error) {
 		list.Problems = slices.Insert(s.ownProblems(r, list.Problems), 0, s.outages(r, list.Problems)...)
 		list.Recovered = s.ownProblems(r, list.Recovered)
 	}
+	if wording.FromContext(r.Context()).IsForConsole() {
+		list.Problems = inConsoleWords(list.Problems)
+		list.Recovered = inConsoleWords(list.Recovered)
+	}
 	return list, err
+}
+
+func inConsoleWords(problems []adminapi.Problem) (reworded []adminapi.Problem) {
+	for _, p := range problems {
+		reworded = append(reworded, p.Reworded(p.Console))
+	}
+	return reworded
 }
 
 func (s *Server) audit(r request, _ empty) (adminapi.Audit, error) {

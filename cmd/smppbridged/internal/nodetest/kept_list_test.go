@@ -37,7 +37,7 @@ func TestAdminReadsAndDiscardsByWording(t *testing.T) {
 		s.restart()
 		c = userAt(t, s.HTTPAddr.String())
 		addShippedTemplate(c).shows(`data-unsent="2" data-matching="1"`, "Discarded 25")
-		c.browse(200, "/audit").shows("Read kept texts", "Discard kept texts", "(25)", "rang them", "!滨江路")
+		c.browse(200, "/audit").shows("Read kept messages", "Discard kept messages", "(25)", "rang them", "!滨江路")
 		c.browse(400, keptPage+"/discard", "numbers", "")
 		c.expect(400, `POST /v1/accounts/otp/kept/discard {"numbers":[]}`)
 
@@ -103,11 +103,13 @@ func TestKeptTextsAreOneLineOfTheOverview(t *testing.T) {
 			esme.MustSubmit(keptPhone(i), shippedText(i))
 		}
 		awaitProblem(s, "TextsUnsent", "otp")
-		c.browse(200, "/").shows(`class="verdict bad"`, "30 kept texts wait", "!still wait to be sent", "!match no template")
+		c.browse(200, "/").shows(`class="verdict bad"`, "30 kept messages wait", "!still wait to be sent", "!match no template", "send the messages")
+		released := c.expect(200, "GET /v1/problems").body
+		Want(t, "the API keeps its sentences", strings.Contains(released, "30 kept texts wait") && strings.Contains(released, "send the texts"), true)
 
 		esme.submit(Phone, fmt.Sprint("另一种验证码", 482913))
 		time.Sleep(15 * time.Second)
-		c.browse(200, "/").shows("30 kept texts wait", "1 submit was")
+		c.browse(200, "/").shows("30 kept messages wait", "1 submit was")
 	})
 }
 
@@ -144,5 +146,12 @@ func TestKeptTextsHaveTheirOwnFigure(t *testing.T) {
 			esme.MustSubmit(keptPhone(3+i), shippedText(3+i))
 		}
 		wantFigures("/", "accepted=8 delivered=2 failed=4 kept=2", "33.3%")
+	})
+}
+
+func TestOfferToKeepExcludesTheHTTPAPI(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		c := userAt(t, StartSystem(t).HTTPAddr.String())
+		c.browse(200, "/accounts/otp/texts").shows("Keep unmatched messages", "HTTP API requests are never kept")
 	})
 }

@@ -403,7 +403,7 @@ func (s *firstSetup) sayNextSteps(folder *setup.Folder, password string) {
 	if folder.Node.Notify.URLFile == "" {
 		s.say("nobody_told")
 	}
-	s.say("move")
+	s.say(cli.TerminalOrPipe(s.Cmd.OutOrStdout(), "move.console", "move"))
 }
 
 // DaemonProgram returns the name of smppbridged, in the folder from which the user called smppctl.
