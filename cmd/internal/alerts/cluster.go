@@ -104,7 +104,7 @@ var clusterAlerts = []*Alert{{
 		Value: gauge("cluster_diverged_members"),
 	}, {
 		Variant: "undecided",
-		Value:   increase("cluster_undecided_total", 60), Ends: AfterQuiet, Extent: nearlyAll,
+		Value:   increase("cluster_undecided_total", 60), Ends: AfterQuiet, Extent: many,
 	}},
 	Prometheus: Rule{
 		Expr:    `max(smppbridge_cluster_diverged_members) > 0 or sum(increase(smppbridge_cluster_undecided_total[1h])) > 0`,

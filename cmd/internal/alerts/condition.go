@@ -42,6 +42,7 @@ type Condition struct {
 	Different Measure
 
 	// Extent ranks the sizes of an alert's problems (default: 0). The chat group is told when it grows.
+	// Posted extents are stored, so one from an older release must not hide a larger problem.
 	Extent func(value float64) int
 
 	Ends Ending // replaces that of the alert
@@ -111,10 +112,10 @@ func (c *Condition) Witnesses() []*Condition {
 	return slices.DeleteFunc(list, func(w *Condition) bool { return w == nil })
 }
 
-// nearlyAll is the extent of a condition under which nearly all attempts fail.
-func nearlyAll(float64) int { return 1 }
+// many is the extent of a condition under which many attempts fail.
+func many(float64) int { return 1 }
 
-// everything ranks above nearlyAll.
+// everything is the extent of a total outage.
 func everything(float64) int { return 2 }
 
 // byCount is the extent of a condition whose value is the number of affected things.

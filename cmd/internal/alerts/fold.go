@@ -60,9 +60,11 @@ func rootCause(problems []adminapi.Problem, causes []int, effect int) int {
 	return effect
 }
 
-// explains never lets a route, template or node explain the problem of another one.
+// explains never lets a route, template or node explain the problem of another one. Nor does a template
+// explain an account's problem, because the account may not use it.
 func explains(cause, effect adminapi.Problem) bool {
 	isAboutAnother := cause.Kind == effect.Kind && cause.Object != effect.Object
+	mayBeUnrelated := cause.Kind == adminapi.KindTemplate && effect.Kind == adminapi.KindAccount
 	follows := strings.Fields(Of(effect.Name).Prometheus.Follows)
-	return !isAboutAnother && slices.Contains(follows, Of(cause.Name).Prometheus.Cause)
+	return !isAboutAnother && !mayBeUnrelated && slices.Contains(follows, Of(cause.Name).Prometheus.Cause)
 }

@@ -36,6 +36,7 @@ func TestCauseFirst(t *testing.T) {
 		"NodeDown/n1 DiskFull/n2 LogBroken/n1 LogBroken/n2":               "DiskFull/n2[LogBroken/n2] NodeDown/n1 LogBroken/n1",
 		"NoLeader UpstreamUnbound/a MessagesFail/x":                       "NoLeader[UpstreamUnbound/a MessagesFail/x]",
 		"TemplateBlocked/A TemplateDeliversLess/A TemplateDeliversLess/B": "TemplateBlocked/A[TemplateDeliversLess/A] TemplateDeliversLess/B",
+		"AccountRefused/x MessagesWait CallsRejected/a TemplateBlocked/A": "TemplateBlocked/A[MessagesWait CallsRejected/a] AccountRefused/x",
 		"RouteFails/a LoginsFail/x TextsKept/x":                           "RouteFails/a LoginsFail/x TextsKept/x",
 	} {
 		words := strings.Fields(given)

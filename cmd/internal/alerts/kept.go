@@ -7,8 +7,8 @@ import (
 	"smppbridge/cmd/internal/adminapi"
 )
 
-// manyKept texts are a serious problem.
-const manyKept = 10
+// manyKept texts are a serious problem. A whole staff can have fewer than ten phones.
+const manyKept = 5
 
 // keptAlerts are about the texts that keep_unmatched has kept. They read what has become of these
 // texts, so no other traffic starts or ends them.
@@ -46,8 +46,8 @@ var keptAlerts = []*Alert{{
 	Prometheus: Rule{
 		Note: "Texts whose copies have failed raise only SmppbridgeTextsKept.",
 		Expr: `
-			max by (account) (smppbridge_bridge_kept_texts_untried) >= 10
-			or label_replace(max by (account) (max_over_time(smppbridge_bridge_kept_texts_lost{tried="no"}[1d])) >= 10
+			max by (account) (smppbridge_bridge_kept_texts_untried) >= 5
+			or label_replace(max by (account) (max_over_time(smppbridge_bridge_kept_texts_lost{tried="no"}[1d])) >= 5
 			  and max by (account) (max_over_time(smppbridge_bridge_kept_texts_loss_timestamp_seconds{tried="no"}[1d])) > time() - 86400,
 			  "texts", "lost", "", "")`,
 		Summary: `
@@ -61,5 +61,5 @@ var (
 	neverTried        = with("tried", "no")
 )
 
-// byFourfold is the extent of a number of kept texts. It grows at 40, 160 and so on.
+// byFourfold is the extent of a number of kept texts. It grows at 20, 80 and so on.
 func byFourfold(count float64) int { return int(math.Log2(max(count/manyKept, 1))) / 2 }

@@ -34,22 +34,23 @@ var messageAlerts = []*Alert{{
 		Retired: true, Test: ShareAbove, Limit: 0.05, AtLeast: 3, Streak: streakOf("new_message"),
 	}, {
 		Variant: "latest",
-		Value:   recentFailures("new_message"), AtLeast: 10, Streak: streakOf("new_message"),
+		Value:   recentFailures("new_message"), AtLeast: 10, Streak: streakOf("new_message"), Extent: many,
 	}, {
 		Variant: "row",
-		Value:   recentFailures("message_row"), AtLeast: 10, Streak: streakOf("new_message"), Extent: nearlyAll,
+		Value:   recentFailures("message_row"), AtLeast: 10, Streak: streakOf("new_message"), Extent: everything,
 	}, {
 		Variant: "phones",
-		Value:   recentFailures("phone"), AtLeast: 10, Streak: streakOf("phone"), Extent: nearlyAll,
+		Value:   recentFailures("phone"), AtLeast: 10, Streak: streakOf("phone"), Extent: everything,
 	}, {
 		Variant: "lost",
-		Value:   recentFailures("lost"), AtLeast: 10, Streak: streakOf("lost"),
+		Value:   recentFailures("lost"), AtLeast: 10, Streak: streakOf("lost"), Extent: many,
 	}, {
 		Variant: "lost_row",
-		Value:   recentFailures("lost_row"), AtLeast: 10, Streak: streakOf("lost"), Extent: nearlyAll,
+		Value:   recentFailures("lost_row"), AtLeast: 10, Streak: streakOf("lost"), Extent: everything,
 	}, {
+		// One blocked message to a small staff meets this condition, so it has the lowest extent.
 		Variant: "row_phones",
-		Value:   recentFailures("row_phones"), AtLeast: 5, Streak: streakOf("new_message"), Extent: nearlyAll,
+		Value:   recentFailures("row_phones"), AtLeast: 5, Streak: streakOf("new_message"),
 	}},
 	Prometheus: Rule{
 		Note: `

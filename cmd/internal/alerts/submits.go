@@ -78,7 +78,7 @@ var submitAlerts = []*Alert{{
 		Value:   increase("bridge_invalid_submits_total", 5),
 		Base:    increase("bridge_submits_total", 5, with("status", "ESME_ROK")), Test: AboveBase, AtLeast: 20,
 		Different: distinctFailures("invalid"),
-		Streak:    streakOf("new_submit"), Afterwards: refusedEarlier, Extent: nearlyAll,
+		Streak:    streakOf("new_submit"), Afterwards: refusedEarlier, Extent: many,
 	}, {
 		Value: recentRefusals("new_submit"), AtLeast: 10, Streak: streakOf("new_submit"), Extent: everything,
 	}},

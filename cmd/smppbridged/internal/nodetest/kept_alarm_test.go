@@ -136,17 +136,30 @@ func TestKeptAlarmLastsUntilTheTextsAreSent(t *testing.T) {
 	})
 }
 
-func TestKeptAlarmStartsAtTenGrowsAndEndsWithADiscard(t *testing.T) {
+func TestKeptAlarmStartsAtFiveGrowsAndEndsWithADiscard(t *testing.T) {
 	daemontest.SkipIfShort(t)
 	onKeepingSite(t, 72*time.Hour, func(s *keepingSite) {
-		s.keep(9, emergency)
-		s.expect(isWarning + "kept texts still wait to be sent: 9")
-		s.keep(6, emergency)
-		s.expect(seriousPost+"15 kept", isSerious+"15 kept")
-		s.keep(25, emergency)
-		s.expect(grownPost+"40 kept", isSerious+"40 kept")
+		s.keep(4, emergency)
+		s.expect(isWarning + "kept texts still wait to be sent: 4")
+		s.keep(1, emergency)
+		s.expect(seriousPost+"5 kept", isSerious+"5 kept")
+		s.keep(15, emergency)
+		s.expect(grownPost+"20 kept", isSerious+"20 kept")
 		s.discardAll()
 		s.expect(allClear)
+	})
+}
+
+func TestKeptAlarmEndsWhenItsRemainderIsDiscarded(t *testing.T) {
+	daemontest.SkipIfShort(t)
+	onKeepingSite(t, 72*time.Hour, func(s *keepingSite) {
+		s.keep(7, shippedText(0))
+		s.keep(1, emergency)
+		s.expect(seriousPost+"8 kept", isSerious)
+		s.sendShipped(7)
+		s.expect(isWarning + "kept texts still wait to be sent: 1")
+		s.discardAll()
+		s.expect(allClear + "8 kept")
 	})
 }
 
@@ -206,11 +219,11 @@ func TestKeptTextsThatAreDeleted(t *testing.T) {
 func TestFewLostTextsAreAWarningForADay(t *testing.T) {
 	daemontest.SkipIfShort(t)
 	onKeepingSite(t, 72*time.Hour, func(s *keepingSite) {
-		const lost = isWarning + "kept texts expired .* at least 6"
-		s.keep(6, emergency, validFor(4))
-		s.keep(6, emergency)
-		s.expect(seriousPost+"12 kept texts wait", isSerious)
-		s.expect(lost, isWarning+"kept texts still wait to be sent: 6")
+		const lost = isWarning + "kept texts expired .* at least 4"
+		s.keep(4, emergency, validFor(4))
+		s.keep(4, emergency)
+		s.expect(seriousPost+"8 kept texts wait", isSerious)
+		s.expect(lost, isWarning+"kept texts still wait to be sent: 4")
 		s.discardAll()
 		s.stopFor(23 * time.Hour)
 		s.expect(lost)
@@ -222,12 +235,12 @@ func TestFewLostTextsAreAWarningForADay(t *testing.T) {
 func TestBacklogThatWaversIsPostedOnce(t *testing.T) {
 	daemontest.SkipIfShort(t)
 	onKeepingSite(t, 72*time.Hour, func(s *keepingSite) {
-		s.keep(10, emergency, validFor(4))
-		s.keep(9, emergency)
-		s.expect(seriousPost+"19 kept texts wait", isSerious)
-		s.expect(seriousPost+"at least 10", isSerious+"at least 10", isWarning)
+		s.keep(5, emergency, validFor(4))
+		s.keep(4, emergency)
+		s.expect(seriousPost+"9 kept texts wait", isSerious)
+		s.expect(seriousPost+"at least 5", isSerious+"at least 5", isWarning)
 		s.keep(1, emergency)
-		s.expect(isSerious+"10 kept texts wait", isSerious+"at least 10")
+		s.expect(isSerious+"5 kept texts wait", isSerious+"at least 5")
 	})
 }
 

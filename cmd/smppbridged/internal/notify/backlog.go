@@ -11,8 +11,8 @@ import (
 // list if only a part is done, or if its texts are lost. So its absence alone is no all-clear. And each
 // new backlog needs a person, so it is posted even if the last one has only just ended.
 
-// emptied is the extent of a backlog of which nothing is left, until its all-clear.
-const emptied = -1
+// belowLimit is the extent of a posted backlog that has left the list, until its all-clear.
+const belowLimit = -1
 
 // endBacklog handles a round in which a known backlog is not listed. It reports whether the all-clear is due.
 func (t *term) endBacklog(key string, alert *alerts.Alert, list adminapi.Problems) (allClear bool) {
@@ -23,18 +23,21 @@ func (t *term) endBacklog(key string, alert *alerts.Alert, list adminapi.Problem
 		return !isRelated || objectOf(keyOf(p)) != objectOf(key)
 	})
 	someWait := slices.ContainsFunc(left, func(p adminapi.Problem) bool { return p.Variant == "" })
+	onlyLossesAreLeft := len(left) > 0 && !someWait
 	manyAreLost := slices.ContainsFunc(left, func(p adminapi.Problem) bool { return p.Severity == adminapi.SeveritySerious })
 	// If texts expire as fast as they come, the backlog crosses its limit all day.
 	mayWaver := someWait && manyAreLost && known.absent < shrunkAfter
 	switch {
 	case mayWaver:
 		return false
-	case len(left) > 0:
+	case onlyLossesAreLeft:
 		t.note(change{key: key})
 		return false
+	case someWait:
+		known.absent = 0
 	}
-	if known.extent != emptied {
-		known.extent = emptied
+	if known.extent != belowLimit {
+		known.extent = belowLimit
 		t.unsaved[key] = true
 	}
 	return known.absent >= absentAfter && t.rounds >= settledAfter

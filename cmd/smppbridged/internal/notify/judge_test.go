@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -155,6 +156,9 @@ type judgedSite struct {
 	harmed            int
 	tenthAt, toldAt   int // minutes
 	alarms, allClears atomic.Int64
+
+	mu    sync.Mutex // guards posts
+	posts []string   // the first line of each posted change
 }
 
 func newJudgedSite(t *testing.T, size int, seed uint64) *judgedSite {
@@ -182,6 +186,7 @@ func (s *judgedSite) start() {
 		},
 	})
 	notifier.post = func(_ context.Context, text string) error {
+		s.read(text)
 		s.alarms.Add(int64(strings.Count(text, "[Serious]")))
 		s.allClears.Add(int64(strings.Count(text, "[Recovered") + strings.Count(text, "[No longer")))
 		return nil
@@ -190,6 +195,22 @@ func (s *judgedSite) start() {
 	s.stop = cancel
 	go func() { _ = monitor.Lead(ctx) }()
 	go func() { _ = notifier.Lead(ctx) }()
+}
+
+func (s *judgedSite) read(text string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for line := range strings.SplitSeq(text, "\n") {
+		if strings.HasPrefix(line, "[") {
+			s.posts = append(s.posts, line)
+		}
+	}
+}
+
+func (s *judgedSite) postsSince(count int) []string {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return slices.Clone(s.posts[count:])
 }
 
 // play plays minutes. The node restarts each night, once the group knows of a fault.

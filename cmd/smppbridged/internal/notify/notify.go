@@ -272,7 +272,7 @@ func (t *term) started(list adminapi.Problems) (changes []change) {
 		}
 		key := keyOf(p)
 		words := "notify.started"
-		if known := t.known[key]; known != nil && known.extent != emptied {
+		if known := t.known[key]; known != nil && known.extent != belowLimit {
 			if p.Extent <= known.extent {
 				t.watchShrinking(key, p.Extent)
 				continue

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -13,6 +14,7 @@ import (
 
 	"smppbridge/bridge/statetest"
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/alerts"
 	"smppbridge/configs"
 )
 
@@ -146,10 +148,7 @@ func TestGrowthIsPostedOnce(t *testing.T) {
 		show(0, shrunkAfter-1)
 		show(1, 1)
 	}
-	if err := g.save(t.Context()); err != nil {
-		t.Fatal(err)
-	}
-	g.known = nil // A new leader reads the registry.
+	g.changeLeader()
 	show(1, 1)
 	show(0, shrunkAfter)
 	show(1, 1, "worse now] shop")
@@ -194,4 +193,78 @@ func TestOnlyANewLeaderFindsAPostedBacklog(t *testing.T) {
 	g.expect(settledAfter)
 	g.list.Problems = nil
 	g.expect(absentAfter, "[No longer detected] shop")
+}
+
+// problemOf returns the problem that a condition of the catalogue raises for the account "shop".
+func problemOf(alert, variant string) adminapi.Problem {
+	conditions := alerts.Of(alert).Conditions
+	i := slices.IndexFunc(conditions, func(c *alerts.Condition) bool { return c.Variant == variant })
+	return conditions[i].Problem("shop", 10, time.Time{})
+}
+
+func (g *group) show(problems ...adminapi.Problem) { g.list.Problems = problems }
+
+func (g *group) changeLeader() {
+	g.t.Helper()
+	if err := g.save(g.t.Context()); err != nil {
+		g.t.Fatal(err)
+	}
+	g.term = g.newTerm()
+}
+
+// 0.11.0 stored the extent 1 both for five phones and for a total outage.
+func TestExtentOfAnOlderLeaderHidesNoOutage(t *testing.T) {
+	for _, outage := range []string{"row", "phones", "lost_row"} {
+		g := newGroup(t)
+		posted := problemOf("MessagesFail", "row_phones")
+		posted.Extent = 1
+		g.show(posted)
+		g.expect(1, "[Serious] shop")
+		g.changeLeader()
+		g.show(problemOf("MessagesFail", "row_phones"))
+		g.expect(settledAfter)
+		g.show(problemOf("MessagesFail", outage))
+		g.expect(settledAfter, "worse now] shop")
+	}
+}
+
+func TestEachLargerShareOfFailuresIsPosted(t *testing.T) {
+	for _, share := range []string{"latest", "lost"} {
+		g := newGroup(t)
+		for _, variant := range []string{"row_phones", share, "row"} {
+			p := problemOf("MessagesFail", variant)
+			g.show(p)
+			g.expect(2, p.English)
+		}
+	}
+}
+
+func TestAllClearOfABacklogWithARemainder(t *testing.T) {
+	waits := problemOf("TextsKept", "")
+	lost := problemOf("TextsKept", "lost")
+	allClear := []string{"[No longer detected] shop"}
+	for name, test := range map[string]struct {
+		lists [][]adminapi.Problem
+		want  []string
+	}{
+		"it is resent":                    {[][]adminapi.Problem{{waits}}, allClear},
+		"it expires":                      {[][]adminapi.Problem{{waits}, {lost}}, nil},
+		"it is resent soon after a loss":  {[][]adminapi.Problem{{waits, lost}, {lost}}, nil},
+		"it is resent a day after a loss": {[][]adminapi.Problem{{waits, lost}, {waits}}, allClear},
+	} {
+		t.Run(name, func(t *testing.T) {
+			g := newGroup(t)
+			g.show(problemOf("TextsUnsent", ""))
+			g.expect(1, "[Serious] shop")
+			for _, list := range test.lists {
+				g.show(list...)
+				g.expect(settledAfter)
+				g.changeLeader()
+				g.expect(settledAfter)
+			}
+			g.show()
+			g.expect(absentAfter - 1)
+			g.expect(settledAfter, test.want...)
+		})
+	}
 }

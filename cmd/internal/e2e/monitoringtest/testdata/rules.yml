@@ -80,27 +80,29 @@ tests:
       - expr: count by (account) (ALERTS{alertname="SmppbridgeMessagesFail",alertstate="firing"})
         eval_time: 4m
         exp_samples: [{labels: '{account="a"}', value: 1}]
-  - name: ten kept texts of a wait until they are sent; two nodes see the same nine of b
+  - name: five kept texts of a wait until they are sent; two nodes see the same four of b
     interval: 1m
     input_series:
-      - {series: 'smppbridge_bridge_kept_texts_untried{account="a"}', values: 10x5 0x5}
-      - {series: 'smppbridge_bridge_kept_texts_untried{account="b",instance="1"}', values: 9x10}
-      - {series: 'smppbridge_bridge_kept_texts_untried{account="b",instance="2"}', values: 9x10}
+      - {series: 'smppbridge_bridge_kept_texts_untried{account="a"}', values: 5x5 0x5}
+      - {series: 'smppbridge_bridge_kept_texts_untried{account="b",instance="1"}', values: 4x10}
+      - {series: 'smppbridge_bridge_kept_texts_untried{account="b",instance="2"}', values: 4x10}
     alert_rule_test:
       - alertname: SmppbridgeTextsUnsent
         eval_time: 4m
         exp_alerts:
           - exp_labels: {account: a, severity: page}
-            exp_annotations: {summary: '10 kept messages from a are still waiting to be resent.', runbook: 'configs/RUNBOOK.md#texts-unsent'}
+            exp_annotations: {summary: '5 kept messages from a are still waiting to be resent.', runbook: 'configs/RUNBOOK.md#texts-unsent'}
       - alertname: SmppbridgeTextsUnsent
         eval_time: 8m
   - name: lost kept texts are named for a day, although a restart forgets them; the copies of b have failed
     interval: 1m
     input_series:
-      - {series: 'smppbridge_bridge_kept_texts_lost{account="a",tried="no"}', values: 10x30}
+      - {series: 'smppbridge_bridge_kept_texts_lost{account="a",tried="no"}', values: 5x30}
       - {series: 'smppbridge_bridge_kept_texts_loss_timestamp_seconds{account="a",tried="no"}', values: 1x30}
       - {series: 'smppbridge_bridge_kept_texts_lost{account="b",tried="yes"}', values: 12x30}
       - {series: 'smppbridge_bridge_kept_texts_loss_timestamp_seconds{account="b",tried="yes"}', values: 1x30}
+      - {series: 'smppbridge_bridge_kept_texts_lost{account="c",tried="no"}', values: 4x30}
+      - {series: 'smppbridge_bridge_kept_texts_loss_timestamp_seconds{account="c",tried="no"}', values: 1x30}
     promql_expr_test:
       - expr: count by (account, severity) (ALERTS{texts="lost",alertstate="firing"})
         eval_time: 23h59m
@@ -108,6 +110,7 @@ tests:
           - {labels: '{account="a",severity="page"}', value: 1}
           - {labels: '{account="a",severity="warn"}', value: 1}
           - {labels: '{account="b",severity="warn"}', value: 1}
+          - {labels: '{account="c",severity="warn"}', value: 1}
       - expr: count(ALERTS{texts="lost"})
         eval_time: 24h2m
         exp_samples: []

@@ -49,9 +49,10 @@ const (
 	LostAnswer    // the SMS is delivered
 	APIDown       // the API answers 503, and the message stays uncertain
 	NoReport
-	OneBadText    // always the same text
-	OneBadNumber  // likewise
-	OneOverloaded // likewise
+	ExpiredInQueue // before any call
+	OneBadText     // always the same text
+	OneBadNumber   // likewise
+	OneOverloaded  // likewise
 	OnePhoneUndelivered
 	OnePhoneCarrierCode
 	OnePhoneExpired
@@ -115,6 +116,9 @@ func (n *Node) Play(e Event) {
 		n.results.late = append(n.results.late, n.send(e))
 	case OnePhoneExpired:
 		n.report(n.send(e), store.EndExpired, "117")
+	case ExpiredInQueue:
+		n.accept()
+		n.expire(e)
 	case LostAnswer:
 		n.accept()
 		n.loseCall("connection_lost")
@@ -240,6 +244,11 @@ func (n *Node) report(m message, ending store.Ending, err string) {
 	n.finish(state + " error=" + err)
 }
 
+func (n *Node) expire(e Event) {
+	n.finish("failed error=117")
+	n.results.end(n.results.next(e), store.EndExpired, "117", false)
+}
+
 func (n *Node) finish(result string) {
 	n.series["bridge_results_total"+account+" state="+result]++
 	n.series["bridge_template_results_total template="+Template+" state="+result]++
@@ -260,8 +269,7 @@ func (n *Node) Retry() {
 	}
 	for len(n.waiting) > 0 && time.Since(n.waiting[0]) >= validity {
 		n.waiting = n.waiting[1:]
-		n.finish("failed error=117")
-		n.results.end(n.results.next(n.refusal), store.EndExpired, "117", false)
+		n.expire(n.refusal)
 	}
 	n.series["bridge_queue_oldest_seconds"] = 0
 	if len(n.waiting) > 0 {
