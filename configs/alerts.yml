@@ -329,8 +329,8 @@ groups:
       - alert: SmppbridgeTextsUnsent
         # Texts whose copies have failed raise only SmppbridgeTextsKept.
         expr: >-
-          max by (account) (smppbridge_bridge_kept_texts_untried) >= 10
-          or label_replace(max by (account) (max_over_time(smppbridge_bridge_kept_texts_lost{tried="no"}[1d])) >= 10
+          max by (account) (smppbridge_bridge_kept_texts_untried) >= 5
+          or label_replace(max by (account) (max_over_time(smppbridge_bridge_kept_texts_lost{tried="no"}[1d])) >= 5
             and max by (account) (max_over_time(smppbridge_bridge_kept_texts_loss_timestamp_seconds{tried="no"}[1d])) > time() - 86400,
             "texts", "lost", "", "")
         for: 2m
