@@ -107,6 +107,7 @@ func parsePolicy(c *checker, b []byte) (*Policy, error) {
 	if !c.faulty[""] {
 		p.complete()
 		c.completeWindows(p)
+		c.completeQueryQPS(p)
 		p.check(c)
 	}
 	if err := c.err(); err != nil {

@@ -120,7 +120,7 @@ func TestParsePolicyDefaults(t *testing.T) {
 		Templates: []Template{{Code: "SMS_1", Text: "x${v}", Class: "own", PhoneLimit: new(true),
 			Vars: map[string]VarRule{"v": {Kind: "any", Min: 1, Max: 35}}}},
 		Classes: BuiltinClasses(),
-		Routes: []Route{{Name: "r", Kind: "dysmsapi", Endpoint: "dysmsapi.aliyuncs.com", Credentials: "default", QPS: 1000, Workers: 64, QueryQPS: 20,
+		Routes: []Route{{Name: "r", Kind: "dysmsapi", Endpoint: "dysmsapi.aliyuncs.com", Credentials: "default", QPS: 1000, Workers: 64, QueryQPS: 200,
 			Timeout: Duration(5 * time.Second), Account: "default", Weight: 1,
 			SMPP: RouteSMPP{EnquireLink: Duration(30 * time.Second), Alphabet: "gsm", Long: "parts", Signature: "as_is", ReceiptIDs: "same"}}},
 		Sync: Sync{Every: Duration(10 * time.Minute)},
@@ -152,6 +152,31 @@ func TestSetDefaultsLikeParse(t *testing.T) {
 	}
 	if err := built.Validate(); err != nil {
 		t.Error(err)
+	}
+}
+
+func TestQueryQPSDependsOnTheKind(t *testing.T) {
+	for settings, want := range map[string]int{
+		"kind: dysmsapi":                            200,
+		"query_qps: 20":                             20,
+		"kind: aliyun-intl":                         20,
+		"query_qps: 200, kind: aliyun-intl":         200,
+		"kind: smpp, endpoint: 'smsc.example:2775'": 20,
+	} {
+		for _, parse := range []func(string, []byte) (*Policy, error){ParsePolicy, ParseStoredPolicy} {
+			p, err := parse("p", []byte("routes: [{name: r, "+settings+"}]"))
+			if err != nil {
+				t.Fatal(err)
+			}
+			if got := p.Routes[0].QueryQPS; got != want {
+				t.Errorf("%s: query_qps = %d, want %d", settings, got, want)
+			}
+		}
+	}
+	built := Policy{Routes: []Route{{Kind: KindTencent}}}
+	built.SetDefaults()
+	if got := built.Routes[0].QueryQPS; got != 20 {
+		t.Errorf("SetDefaults gives Tencent Cloud query_qps = %d, want 20", got)
 	}
 }
 

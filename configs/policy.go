@@ -241,7 +241,7 @@ type Route struct {
 	Credentials string   `yaml:"credentials"` // name of an entry under "credentials" in the node configuration; default "default"
 	QPS         int      `yaml:"qps"`         // maximum API calls per second in the whole cluster; default 1000
 	Workers     int      `yaml:"workers"`     // maximum number of concurrent calls; default 64
-	QueryQPS    int      `yaml:"query_qps"`   // maximum status queries per second for messages without a delivery report; default 20
+	QueryQPS    int      `yaml:"query_qps"`   // maximum status queries per second for messages without a delivery report; default 200
 	Timeout     Duration `yaml:"timeout"`     // timeout of one call; default 5s
 
 	Account    string   `yaml:"account"`    // your name for the route's account at the provider; empty = the name of the credentials

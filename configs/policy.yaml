@@ -422,9 +422,10 @@ routes:
     qps: 1000
     # maximum number of concurrent calls; default 64
     workers: 64
-    # maximum status queries per second for messages without a delivery report; default 20
-    # (For the times of these queries, see "Polling" in start.md.)
-    query_qps: 20
+    # maximum status queries per second for messages without a delivery report; default 200
+    # (If omitted, a route of another kind than dysmsapi uses 20. For the times of these queries, see "Polling" in
+    # start.md.)
+    query_qps: 200
     # timeout of one call; default 5s
     timeout: 5s
     # your name for the route's account at the provider; empty = the name of the credentials

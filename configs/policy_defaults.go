@@ -2,6 +2,7 @@ package configs
 
 import (
 	"cmp"
+	"fmt"
 	"math"
 	"time"
 )
@@ -191,10 +192,28 @@ func (r *Route) setDefaults() {
 	r.Credentials = cmp.Or(r.Credentials, DefaultCredential)
 	r.QPS = cmp.Or(r.QPS, 1000)
 	r.Workers = cmp.Or(r.Workers, 64)
-	r.QueryQPS = cmp.Or(r.QueryQPS, 20)
+	r.QueryQPS = cmp.Or(r.QueryQPS, r.defaultQueryQPS())
 	r.Timeout = cmp.Or(r.Timeout, Duration(5*time.Second))
 	r.Weight = cmp.Or(r.Weight, 1)
 	r.SMPP.setDefaults()
+}
+
+// defaultQueryQPS returns the default of query_qps. Dysmsapi allows an account 5,000 queries a
+// second, while Tencent Cloud allows 20.
+func (r *Route) defaultQueryQPS() int {
+	if r.Kind == KindDysmsapi {
+		return 200
+	}
+	return 20
+}
+
+// completeQueryQPS corrects the default that a route got before its kind was decoded.
+func (c *checker) completeQueryQPS(p *Policy) {
+	for i := range p.Routes {
+		if _, written := c.lines[fmt.Sprintf("routes[%d].query_qps", i)]; !written {
+			p.Routes[i].QueryQPS = p.Routes[i].defaultQueryQPS()
+		}
+	}
 }
 
 // complete fills in defaults that depend on other values.

@@ -28,7 +28,7 @@ templates:
   - {code: SMS_2, class: reported, text: "报${content}"}
   - {code: SMS_3, class: code, text: "码${content}"}
 routes:
-  - {name: api, endpoint: "127.0.0.1:1"}
+  - {name: api, endpoint: "127.0.0.1:1", query_qps: 20}
   - {name: centre, kind: smpp, endpoint: "127.0.0.1:2", credentials: centre}
   - {name: other, endpoint: "127.0.0.1:3", only_named: true}
 accounts:
