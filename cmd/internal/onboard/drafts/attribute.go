@@ -27,7 +27,8 @@ var attributes = []Attribute{
 	newAttribute("money", `\d+(\.\d+)?`, "100", Notice, Promotion),
 	newAttribute("link_param", `[[:alnum:]]+`, "aB3dE5", Notice, Promotion),
 	newAttribute("other_number2", `[[:alnum:]]+`, "12345678", Notice),
-	newAttribute("time", `[-\d/:.,~() TZ年月日号时点分秒钟刻半整零〇一二两三四五六七八九十今明后昨前天上下中午早晚夜间凌晨傍周星期至到：～]+`, "1月2日09:30", Notice, Promotion),
+	// The form lacks the T and Z of ISO 8601, because a user reports that the API rejects such a time.
+	newAttribute("time", `[-\d/:.,~() 年月日号时点分秒钟刻半整零〇一二两三四五六七八九十今明后昨前天上下中午早晚夜间凌晨傍周星期至到：～]+`, "1月2日09:30", Notice, Promotion),
 	newAttribute("email_address", `[\w.+-]+@[\w-]+(\.[\w-]+)+`, "user@example.com", Notice),
 	newAttribute("license_plate_number", `\p{Han}[A-Z][A-Z\d·]{4,7}\p{Han}?`, "京A12345", Notice),
 	newAttribute("name", `\p{Han}+`, "张三", Notice, Promotion),

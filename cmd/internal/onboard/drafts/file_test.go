@@ -93,7 +93,7 @@ func TestAttributes(t *testing.T) {
 			t.Errorf("attribute of %q = %s, want %s", a.Example, got, a.Name)
 		}
 	}
-	for name, value := range map[string]string{"name": "*伟", "other_number2": "2026-00123", "pick_up_code": "12-3-4056", "numberCaptcha": "1234"} {
+	for name, value := range map[string]string{"name": "*伟", "time": "12:04:04Z", "other_number2": "2026-00123", "pick_up_code": "12-3-4056", "numberCaptcha": "1234"} {
 		if got := ChooseAttribute(Notice, []string{value}, name); got != "others" {
 			t.Errorf("attribute of %q in a notice = %s, want \"others\"", value, got)
 		}

@@ -61,6 +61,8 @@ func inventValue(v drafts.Variable, before, after string, values []string) strin
 	switch model := values[0]; {
 	case v.Name == drafts.DateName && v.Seen == 1: // It is the same for all customers, and other numbers may make no sense.
 		return model
+	case isoTime.MatchString(model):
+		return "2026-03-04T09:30:00"
 	case v.Attribute == "time", isTime(model), yearValue.MatchString(model) && most(values, yearValue):
 		return inventTime(model, afterNoon.MatchString(before+model))
 	case v.Name == "phone", v.Name == "email", v.Kind == template.Free.String():

@@ -30,11 +30,13 @@ const (
 	amountForm    = `^[-+]?\d[\d,]*(\.\d+)?$`
 	amountContext = `§ ?[万美港]?元|([¥￥$€£]|RMB|CNY|USD|HKD|EUR|GBP|人民币|[金余]额[为：:]?) ?§`
 	codeContext   = `(?i)([^号]码|code|pin|otp)( is)?[是为：: 【（]*§|§ is your`
+	isoTimeForm   = `^[\d/.-]+T\d\d:\d\d[\d:.,+Z-]*$`
 	nameForm      = `^` + check.Surname + `.{1,3}$`
 )
 
 var (
 	codeValue   = regexp.MustCompile(`^[[:alnum:]]{4,6}$`)
+	isoTime     = regexp.MustCompile(isoTimeForm)
 	personName  = regexp.MustCompile(nameForm)
 	amountValue = regexp.MustCompile(amountForm)
 
@@ -52,6 +54,7 @@ var (
 		newMeaning("code", "other_number2", ``, codeContext),
 		newMeaning("time", "time", `[:：年月日点时午天晚周期]|^(20\d\d[-/.])\d\d?[-/.]\d\d?$|^\d\d?/\d\d?|^\d\d-\d\d$`, ``),
 		newMeaning("time", "others", timePrefix.String()+`$`, ``),
+		newMeaning("time", "others", isoTimeForm, ``),
 		newMeaning("phone", "phone_number2", `^(1[3-9]\d{9}|[48]00-?\d{3}-?\d{4}|0\d{2,3}-\d{7,8}|9[56]\d{3})$`, ``),
 		newMeaning("phone", "phone_number2", ``, `(?i)(电话|致电|拨打|热线|咨询|call).?§`),
 		newMeaning("tracking", "tracking_number", ``, `(?i)(运单|快件|快递|包裹|物流|parcel|tracking)[^，。]{0,8}§`),
