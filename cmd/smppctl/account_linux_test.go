@@ -2,6 +2,8 @@ package main
 
 import (
 	"fmt"
+	"os"
+	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
@@ -53,6 +55,11 @@ func TestAccountsAndTemplatesChangeWithoutAFile(t *testing.T) {
 
 	n.eventually("template list", "SMS_100000002")
 	expect("", "template add SMS_100000002 --account crm", `^发货通知 is approved: 尊敬的.*version 6 .*: bank, vendor, crm.\n$`)
+	policy := filepath.Join(t.TempDir(), "policy.yaml")
+	n.check(os.WriteFile(policy, []byte(strings.ReplaceAll(n.run("policy show"), "SMS_100000002", "SMS_100000000")), 0o600))
+	n.run("policy apply --yes " + policy)
+	expect("", "template add SMS_100000002 --account crm", `Warning: SMS_100000000 takes all .*: bank, vendor\..* /templates/SMS_100000000/remove\n`)
+	expect("", "template add SMS_100000002 --dry-run --lang zh", `警告：.*请删除 SMS_100000000`)
 	expect("old-secret\n", "account add 901234 --protocol cmpp --secret --from 127.0.0.1", `^901234 is added, with the secret that you entered.*Src_Id`)
 	expect("", "account add 901235 --protocol cmpp", `^901235: secret \w{12} `)
 	expect("", "account password 901235", `ERROR .*smppctl key cmpp 901235`)

@@ -150,6 +150,8 @@ type PolicyEdit struct {
 	// These fields are for a new template. Name is its name at the provider.
 	Template *Template `json:"template,omitempty"`
 	Name     string    `json:"name,omitempty"`
+	// Hidden lists the new templates whose messages another template takes.
+	Hidden []HiddenTemplate `json:"hidden,omitempty"`
 
 	// A new signature has a Name too. These accounts may use it.
 	Accounts []string `json:"accounts,omitempty"`

@@ -23,6 +23,20 @@ type Template struct {
 	Accounts []string `json:"accounts,omitempty"`
 }
 
+// A HiddenTemplate matches only texts for which another template wins. Callers can still name its code.
+type HiddenTemplate struct {
+	Template string   `json:"template"`
+	By       string   `json:"by"`
+	Accounts []string `json:"accounts"`          // may use both templates
+	Lacking  []string `json:"lacking,omitempty"` // the accounts that may use By, but not Template
+}
+
+// ShortenChange is the body of POST /v1/templates/{code}/shorten.
+type ShortenChange struct {
+	Variables map[string]bool `json:"variables"` // the new "shorten" by variable; other variables keep theirs
+	EditOptions
+}
+
 // TemplatesOf lists the templates of a policy.
 func TemplatesOf(p *configs.Policy) Templates {
 	list := make([]Template, len(p.Templates))

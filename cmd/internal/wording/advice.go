@@ -41,7 +41,7 @@ var failureAdvice = []advice{
 	{"blocked", "blocked", "043"},
 
 	// The application must act.
-	{"content", "content", "037 042 044 050 051 108 109 bad_length"},
+	{"content", "content", "042 050 051 108 109 bad_length"},
 	{"hours", "hours", "095"},
 	{"client", "our_side", "ref_reused bad_coding bad_schedule bad_validity wrong_bind bad_field"},
 	{"list_too_large", "our_side", "list_too_large"},
@@ -52,6 +52,7 @@ var failureAdvice = []advice{
 	// An operator must act.
 	{"no_template", "content", "no_template"},
 	{"approval", "our_side", "031 032 template_withdrawn"},
+	{"attribute", "content", "037 044"},
 	{"variables", "our_side", "035"},
 	{"test_signature", "our_side", "058"},
 	{"registration", "our_side", "110 111"},

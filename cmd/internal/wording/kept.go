@@ -35,7 +35,7 @@ func (l *Language) KeptStep(s adminapi.KeptState) string {
 		return l.Word("kept.next."+s.State, "")
 	}
 	// Other advice is for support staff, and may ask for a new message.
-	if a := findAdvice(failureAdvice, s.Err); a.customer == "our_side" || a.staff == "content" {
+	if a := findAdvice(failureAdvice, s.Err); a.customer == "our_side" || a.customer == "content" {
 		return l.Text("kept.next.after", l.StepFor(s.Err))
 	}
 	return l.Text("kept.next.again")

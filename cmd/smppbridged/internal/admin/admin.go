@@ -184,6 +184,7 @@ func (s *Server) Routes() *http.ServeMux {
 	handleEdit(m, adminapi.RemoveAccount, s.removeAccount)
 	handleEdit(m, adminapi.AddTemplate, s.addTemplate)
 	handleEdit(m, adminapi.RemoveTemplate, s.removeTemplate)
+	handleEdit(m, adminapi.SetShorten, s.setShorten)
 	handleEdit(m, adminapi.AddAccountTemplates, s.addAccountTemplates)
 	handleEdit(m, adminapi.AddSignature, s.addSignature)
 	handle(m, adminapi.GetPrices, s.prices)

@@ -113,6 +113,10 @@ func (s *Server) removeTemplate(r request, req adminapi.TemplateRemoval) (admina
 	return s.Policies.RemoveTemplate(r.Context(), r.PathValue("code"), req)
 }
 
+func (s *Server) setShorten(r request, req adminapi.ShortenChange) (adminapi.PolicyEdit, error) {
+	return s.Policies.SetShorten(r.Context(), r.PathValue("code"), req)
+}
+
 func (s *Server) addAccountTemplates(r request, req adminapi.NewTemplates) (adminapi.PolicyEdit, error) {
 	return s.Policies.AddTemplates(r.Context(), req, r.PathValue("id"))
 }

@@ -35,7 +35,7 @@ type keptView struct {
 // A keptAdvice is the next step for all entries in one state.
 type keptAdvice struct {
 	Badge       state
-	State, Step string
+	Label, Step string
 	Errs        []string // of the failed tries that the step is for
 	Draft       *link
 }
@@ -120,20 +120,27 @@ func (r *request) mayReadKept() bool { return r.caller.Role >= adminapi.ListKept
 // addAdvice adds the next step for a state, unless the page has it already.
 func (v *keptView) addAdvice(r *request, s adminapi.KeptState) {
 	step := r.words.KeptStep(s)
+	label := r.t("kept.state." + s.State)
+	isUnfit := s.Variable != ""
+	if isUnfit {
+		label, step = r.t("unfit.sentence"), r.t("unfit.kept", s.Variable, s.Template)
+	}
 	if step == "" {
 		return
 	}
 	at := slices.IndexFunc(v.Advice, func(a keptAdvice) bool { return a.Step == step })
 	if at < 0 {
 		at = len(v.Advice)
-		v.Advice = append(v.Advice, keptAdvice{Badge: keptState(s), State: s.State, Step: step})
+		v.Advice = append(v.Advice, keptAdvice{Badge: keptState(s), Label: label, Step: step})
 	}
 	advice := &v.Advice[at]
 	hasFailed := s.State == adminapi.KeptCanBeSent && s.Err != ""
 	if hasFailed && !slices.Contains(advice.Errs, s.Err) {
 		advice.Errs = append(advice.Errs, s.Err)
 	}
-	if s.State == adminapi.KeptNeedsTemplate {
+	if isUnfit {
+		advice.Draft = new(r.variablesLink(s.Template, r.PathValue("id")))
+	} else if s.State == adminapi.KeptNeedsTemplate {
 		advice.Draft = new(r.linkTo(v.Texts.URL, "cure.add_templates"))
 	}
 }

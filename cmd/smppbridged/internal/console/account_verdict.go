@@ -1,7 +1,6 @@
 package console
 
 import (
-	"slices"
 	"time"
 
 	"smppbridge/bridge/accounts"
@@ -109,12 +108,15 @@ func (r *request) usedUpVerdict(account, reason string) verdict {
 // check completes one of an account's checks. A problem or refusal of its topic replaces the facts.
 func (t trouble) check(r *request, about topic, facts verdictCheck) verdictCheck {
 	facts.Name = r.t("check." + string(about))
-	found := state(t.problems.where(func(p *problemRow) bool { return p.Cure.topic == about }).Class())
-	if slices.ContainsFunc(t.lost, func(g refusals.Group) bool { return r.refusalCure(g).topic == about }) {
-		found = stateLost
+	for _, g := range t.lost {
+		if c := t.cureOf(r, g); c.topic.check() == about {
+			facts.State, facts.Word = stateLost, r.t(c.word(""))
+			return facts
+		}
 	}
-	if found != "" {
-		facts.State, facts.Word = found, r.t("trouble."+string(about))
+	own := t.problems.where(func(p *problemRow) bool { return p.Cure.topic.check() == about })
+	if len(own.Rows) > 0 {
+		facts.State, facts.Word = own.Rows[0].State(), r.t(own.Rows[0].Cure.word(""))
 	}
 	return facts
 }

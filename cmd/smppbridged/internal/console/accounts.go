@@ -148,7 +148,7 @@ func (s accountStates) of(r *request, a accountSummary) (state, string) {
 	case problem != nil && (problem.Serious || !hasLost):
 		return problem.State(), s.trouble.refine(r, *problem).Cure.word("problems." + problem.Severity)
 	case hasLost:
-		return stateLost, r.refusalCure(lost).word("trouble.refused")
+		return stateLost, s.trouble.cureOf(r, lost).word("trouble.refused")
 	case usedUpLimit(a.Blocked) != "":
 		return stateNeedsYou, "trouble.limits"
 	case a.DryRun:

@@ -20,7 +20,19 @@ const (
 	topicTemplates  topic = "templates"
 	topicLimits     topic = "limits"
 	topicReceipts   topic = "receipts"
+
+	// These have their own "trouble." words, and belong to the check of templates.
+	topicValues topic = "values"
+	topicKept   topic = "kept"
 )
+
+// check returns the check that shows trouble of this topic.
+func (t topic) check() topic {
+	if t == topicValues || t == topicKept {
+		return topicTemplates
+	}
+	return t
+}
 
 // A cure is the page on which a user ends a problem or a refusal. Its link is Allowed if the user
 // can do that.
@@ -47,7 +59,7 @@ func (r *request) cureOf(kind alerts.Cure, p adminapi.Problem) cure {
 	case alerts.AddTemplates:
 		return to("cure.add_templates", refusedTextsURL(p.Object), topicTemplates)
 	case alerts.SendKept:
-		return to("cure.send_kept", keptURL(p.Object), topicTemplates)
+		return to("cure.send_kept", keptURL(p.Object), topicKept)
 	case alerts.RaiseLimit:
 		return to("cure.raise_limit", account+"/settings", topicLimits)
 	case alerts.ChangeSettings:

@@ -41,6 +41,9 @@ func (c *Console) addFormPages() {
 	c.handle("POST /accounts/{id}/kept/ticked", adminapi.Admin, readTicked)
 	c.handle("POST /accounts/{id}/kept/discard", adminapi.Admin, discardKept)
 	c.handle("POST /accounts/{id}/kept/key", adminapi.Operate, setKeepUnmatched)
+	c.handle("POST /templates/check", adminapi.Operate, checkTemplates)
+	c.handle("GET /templates/{code}/variables", adminapi.Operate, variablesPage)
+	c.handle("POST /templates/{code}/variables", adminapi.Operate, setShorten)
 	c.handle("GET /templates/{code}/add", adminapi.Operate, newTemplatePage)
 	c.handle("POST /templates/{code}/add", adminapi.Operate, addTemplate)
 	c.handle("GET /templates/{code}/remove", adminapi.Operate, templateRemovalPage)
@@ -129,13 +132,13 @@ func (r *request) showDone(v doneView) error {
 	}
 	v.Verdict = verdict{State: stateFine, Sentence: v.Heading, Detail: v.Lead, IsTitle: true}
 	switch {
-	case len(v.Todos) > 0:
+	case len(v.Todos) > 0, len(v.Hidden) > 0:
 		v.Verdict.State = stateNeedsYou
 	case len(v.Nodes) > 0:
 		v.Verdict.State = stateWaits
 	}
 	// The button must not lead away from a value to copy, or from other work on this page.
-	if len(v.Links) > 0 && len(v.Facts)+len(v.Todos)+len(v.Kept) == 0 && r.audience().offers(v.Links[0].URL) {
+	if len(v.Links) > 0 && len(v.Facts)+len(v.Todos)+len(v.Kept)+len(v.Hidden) == 0 && r.audience().offers(v.Links[0].URL) {
 		v.Verdict.Button, v.Links = &v.Links[0], v.Links[1:]
 	}
 	return r.render(page{Template: "done.html", Title: v.Heading, View: v})

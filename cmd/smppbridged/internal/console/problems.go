@@ -30,6 +30,7 @@ type problemRow struct {
 	Here                    bool   // URL is the page that shows the problem, or is closed to the user
 	Runbook                 string // is empty for refusals, which are no entry of the catalogue
 	Cure                    cure
+	Links                   []link      // further cures
 	Effects                 problemList // see problemList.folded
 }
 

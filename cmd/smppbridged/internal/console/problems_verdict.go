@@ -50,7 +50,7 @@ func (t trouble) worst(r *request) (v verdict, rest problemList) {
 	}
 	first := rest.Rows[0]
 	rest.Rows = rest.Rows[1:]
-	v = verdict{State: first.State(), Sentence: first.Sentence, Detail: first.NextStep, Effects: first.Effects}
+	v = verdict{State: first.State(), Sentence: first.Sentence, Detail: first.NextStep, Links: first.Links, Effects: first.Effects}
 	r.leadTo(&v, first.Cure.link)
 	if !first.Here && first.URL != first.Cure.URL {
 		v.Links = append(v.Links, link{Label: r.t("problems.details"), URL: first.URL})
@@ -66,12 +66,22 @@ func (t trouble) worst(r *request) (v verdict, rest problemList) {
 
 // refine gives a problem about refusals their reason and its cure, if the last hour shows one.
 func (t trouble) refine(r *request, p problemRow) problemRow {
-	if p.Alert.Cure != alerts.SeeRefusals {
-		return p
-	}
-	if i := slices.IndexFunc(t.lost, func(g refusals.Group) bool { return g.Account == p.Object }); i >= 0 {
-		g := t.lost[i]
-		p.Cure, p.NextStep = r.refusalCure(g), r.t("refusals.main_reason", r.words.Word("refusal."+g.Reason, g.Reason), p.NextStep)
+	for _, g := range t.lost {
+		if g.Account != p.Object {
+			continue
+		}
+		_, hasUnfit := t.refused.unfit[g]
+		explains := p.Alert.Cure == alerts.SeeRefusals || p.Alert.Cure == alerts.AddTemplates && hasUnfit
+		if !explains {
+			continue
+		}
+		p.Cure = t.cureOf(r, g)
+		p.Links = t.besideCure(r, g)
+		if p.Cure.topic == topicValues {
+			p.NextStep = r.t("unfit.next")
+		}
+		p.NextStep = r.t("refusals.main_reason", t.reasonOf(r, g), p.NextStep)
+		break
 	}
 	return p
 }
@@ -80,13 +90,13 @@ func (t trouble) refine(r *request, p problemRow) problemRow {
 // It returns false if there is none.
 func (t trouble) refusalRow(r *request, problems []problemRow) (problemRow, bool) {
 	for _, g := range t.lost {
-		c := r.refusalCure(g)
+		c := t.cureOf(r, g)
 		if slices.ContainsFunc(problems, func(p problemRow) bool { return p.Cure.link == c.link }) {
 			continue
 		}
-		total, reason := t.refused.Total, r.words.Word("refusal."+g.Reason, g.Reason)
+		total, reason := t.refused.Total, t.reasonOf(r, g)
 		first, last := wording.MinuteOnDay(g.First, r.now), wording.MinuteOnDay(g.Last, r.now)
-		row := problemRow{Serious: true, Sentence: r.t("refusals.sentence", total.Lost), URL: accountURL(g.Account), Cure: c}
+		row := problemRow{Serious: true, Sentence: r.t("refusals.sentence", total.Lost), URL: accountURL(g.Account), Cure: c, Links: t.besideCure(r, g)}
 		if total.AtLeast {
 			row.Sentence = r.t("refusals.at_least", total.Lost)
 		}

@@ -14,6 +14,7 @@ import (
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/wording"
 	"smppbridge/cmd/smppbridged/internal/access"
+	"smppbridge/store/journal/refused"
 )
 
 // A page is the content that [request.render] puts into the layout.
@@ -145,6 +146,8 @@ func templateFuncs(l *wording.Language, a audience) template.FuncMap {
 		"recordState":       recordState,
 		"messageState":      messageState,
 		"variables":         markVariables,
+		"variablesURL":      variablesURL,
+		"unfitValue":        wording.UnfitValueOf,
 		"registrationState": registrationState,
 		"copyable":          func(label string, value any) fact { return fact{Label: label, Value: fmt.Sprint(value)} },
 
@@ -160,7 +163,8 @@ func templateFuncs(l *wording.Language, a audience) template.FuncMap {
 		"changeReason":       l.ChangeReason,
 		"auditReason":        l.AuditReason,
 		"detail":             l.Detail,
-		"refusalSentence":    l.RefusalSentence,
+		"refusalSentence":    func(r refused.Record) string { return refusalSentence(l, r) },
+		"hiddenWarning":      l.HiddenWarning,
 		"refusalDetail":      l.RefusalDetail,
 		"refusalNextStep":    l.RefusalNextStep,
 		"refusalForCustomer": l.RefusalForCustomer,

@@ -36,9 +36,13 @@ type templatesView struct {
 	Signatures     []registrationRow
 	MoreSignatures int
 	Unused         unusedTemplates
+	Reviews        templateReviews
+	Fault          formFault
 }
 
-func templatesPage(r *request) error {
+func templatesPage(r *request) error { return showTemplates(r, formFault{}) }
+
+func showTemplates(r *request, fault formFault) error {
 	list, err := adminapi.ListTemplates.Call(r.Context(), shared{r, statusInterval}, adminapi.Empty{}, nil)
 	if err != nil {
 		return err
@@ -48,7 +52,7 @@ func templatesPage(r *request) error {
 		return err
 	}
 	pauses, err := pausesOf(r, policy.PauseTemplate)
-	v := templatesView{Problems: r.problems().under("/templates"), PauseError: err}
+	v := templatesView{Problems: r.problems().under("/templates"), PauseError: err, Fault: fault}
 	if v.Signatures, v.MoreSignatures, err = registrationRows(r); err != nil {
 		return err
 	}
@@ -60,6 +64,9 @@ func templatesPage(r *request) error {
 	if v.Unused, err = newUnusedTemplates(r, list.Templates, v.Search); err != nil {
 		return err
 	}
+	if v.Reviews, err = newTemplateReviews(r, v.Search); err != nil {
+		return err
+	}
 	for _, t := range list.Templates {
 		own := approvals[t.Code]
 		v.Rows = append(v.Rows, &rankedRow{
@@ -69,8 +76,12 @@ func templatesPage(r *request) error {
 	}
 	v.rank(r, adminapi.KindTemplate, r.lastHour(journal.Filter{}), v.Problems.plain(), maxRankedRows)
 	v.Verdict, v.Problems = r.judge(v.Problems, v.answer(r))
-	v.Long = v.Total+len(v.Unused.Rows) > shortList
-	return r.render(page{Template: "sms_templates.html", Title: r.t("nav.templates"), Refresh: everyMinute, View: v})
+	v.Long = v.Total+len(v.Unused.Rows)+len(v.Reviews.Rows) > shortList
+	p := page{Template: "sms_templates.html", Title: r.t("nav.templates"), Status: fault.Status, View: v}
+	if r.Method == http.MethodGet {
+		p.Refresh = everyMinute
+	}
+	return r.render(p)
 }
 
 // answer returns the verdict for the time without a problem.
@@ -189,6 +200,8 @@ type templateView struct {
 	Pause        pausePanel
 	Resend       link
 	Remove       link
+	Variables    link
+	Hidden       []adminapi.HiddenTemplate
 	Today        shareChart
 	Traffic      traffic
 	Explain      explainView
@@ -249,7 +262,9 @@ func templatePage(r *request) error {
 	}
 	title := r.t("template.title", code)
 	v.Heading, v.Resend = cmp.Or(templateName(v.Approvals), title), r.linkTo(templateURL(code)+"/resend", "template.resend")
-	v.Remove = r.linkTo(templateURL(code)+"/remove", "template.remove")
+	v.Remove = r.linkTo(removalURL(code), "template.remove")
+	v.Variables = r.linkTo(variablesURL(code, ""), "variables.label")
+	v.Hidden = r.hiddenTemplates(code)
 	v.Verdict, v.Problems = r.judge(v.Problems, v.answer(r))
 	return r.render(page{Template: "sms_template.html", Title: title, Refresh: everyMinute, View: v})
 }
@@ -265,6 +280,11 @@ func (v *templateView) answer(r *request) verdict {
 		doubt := verdict{State: stateWaits, Sentence: r.t("template.signature_doubt", sign)}
 		r.suggest(&doubt, "cure.templates", "/templates")
 		return doubt
+	}
+	for _, h := range v.Hidden {
+		if h.Template == v.Code {
+			return verdict{State: stateWaits, Sentence: r.t("hidden.verdict", h.By)}
+		}
 	}
 	answer := verdict{State: stateFine, Sentence: r.t("template.well")}
 	hasResults := v.Traffic.Results() > 0
@@ -314,6 +334,7 @@ func explainPage(r *request) error {
 	if v.Result.Cure != "" {
 		v.Verdict.Lines = []string{v.Result.Cure}
 	}
+	unfit := unfitTemplate(v.Result)
 	switch match := v.Result.Match; {
 	case statusOf(err) == http.StatusNotFound:
 		v.Verdict.State, v.Verdict.Sentence = stateNeedsYou, r.t("account.unknown", v.Account)
@@ -324,6 +345,9 @@ func explainPage(r *request) error {
 		if v.Account == "" {
 			v.Verdict.State, v.Verdict.Detail = stateNeedsYou, r.t("explain.name_account")
 		}
+	case unfit != "":
+		v.Verdict.Sentence = r.t("unfit.sentence")
+		r.suggest(&v.Verdict, "cure.variables", variablesURL(unfit, v.Account))
 	case match == nil:
 		v.Verdict.Sentence = r.t("refusal.no_template")
 	case match.Fallback:

@@ -30,12 +30,15 @@ func newUnusedTemplates(r *request, inPolicy []adminapi.Template, search string)
 			}
 		}
 	}
-	slices.SortFunc(u.Rows, func(a, b provider.CatalogTemplate) int {
-		return cmp.Or(len(b.Code)-len(a.Code), strings.Compare(b.Code, a.Code))
-	})
+	slices.SortFunc(u.Rows, newestCodeFirst)
 	shown := min(len(u.Rows), maxRankedRows)
 	u.Rows, u.More = u.Rows[:shown], len(u.Rows)-shown
 	return u, err
+}
+
+// newestCodeFirst orders templates by their codes, which Alibaba Cloud assigns in ascending order.
+func newestCodeFirst(a, b provider.CatalogTemplate) int {
+	return cmp.Or(len(b.Code)-len(a.Code), strings.Compare(b.Code, a.Code))
 }
 
 type templateForm struct {
@@ -84,6 +87,9 @@ func addTemplate(r *request) error {
 		v.Lead, v.Links = r.t("edit.template_accounts", r.words.Names(users)), append(v.Links, r.linkTo(testURL(users[0], code), "test.label"))
 	} else {
 		v.Notes = []string{r.t("edit.template_unused")}
+	}
+	if len(done.Hidden) > 0 {
+		v.Heading = r.t("hidden.added", code)
 	}
 	return showTemplatesAdded(r, v, done.Template.Accounts...)
 }

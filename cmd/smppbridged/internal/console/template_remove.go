@@ -6,11 +6,15 @@ import (
 
 	"smppbridge/bridge/policy"
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/policytext"
+	"smppbridge/cmd/internal/templatecheck"
 	"smppbridge/store/journal"
 )
 
 // recentDays is long enough to show a template that is used once a month.
 const recentDays = 35
+
+func removalURL(code string) string { return templateURL(code) + "/remove" }
 
 type templateRemovalView struct {
 	adminapi.Template
@@ -18,6 +22,8 @@ type templateRemovalView struct {
 	Days     int
 	Use      ranking // the accounts that may use the template
 	Plan     adminapi.PolicyEdit
+	Changes  policyDiff
+	Hidden   []adminapi.HiddenTemplate
 	Possible bool
 	Fault    formFault
 }
@@ -39,6 +45,8 @@ func showTemplateRemoval(r *request, fault formFault) error {
 	} else if err != nil {
 		return err
 	}
+	v.Changes = parsePolicyDiff(v.Plan.Diff)
+	v.Hidden = r.hiddenTemplates(code)
 	for _, id := range v.Accounts {
 		v.Use.Rows = append(v.Use.Rows, &rankedRow{Name: id})
 	}
@@ -46,6 +54,19 @@ func showTemplateRemoval(r *request, fault formFault) error {
 	recent.Since = journal.DayOf(r.now).Start().AddDate(0, 0, 1-recentDays)
 	v.Use.rank(r, adminapi.KindAccount, recent, nil, len(v.Use.Rows))
 	return r.render(page{Template: "template_remove.html", Title: r.t("template.remove.title", code), Status: fault.Status, View: v})
+}
+
+// hiddenTemplates returns the pairs in which a template hides another or is hidden, for a user who
+// may remove one of them.
+func (r *request) hiddenTemplates(code string) []adminapi.HiddenTemplate {
+	if !r.mayOpen(removalURL(code)) {
+		return nil
+	}
+	active, err := adminapi.GetPolicy.Call(r.Context(), r, adminapi.Empty{}, nil)
+	if err != nil {
+		return nil // The rest of the page is still of use.
+	}
+	return templatecheck.Hidden(policytext.Parse([]byte(active.Document)), code)
 }
 
 func removeTemplate(r *request) error {

@@ -26,6 +26,8 @@ type refusalCounts struct {
 	failed    bool
 	byAccount map[string]refusals.Sum
 	byReason  []refusals.Group // Account is empty if the reason has several accounts
+
+	unfit map[refusals.Group]unfitGroup // only recentRefusals sets it
 }
 
 // A refusalSum is a number of refusals.
@@ -40,7 +42,9 @@ func (s refusalSum) Unknown() bool { return s.AtLeast && s.All() == 0 }
 // recentRefusals counts the refusals of the last hour. See refusalsIn.
 func (r *request) recentRefusals(account string) refusalCounts {
 	f := r.lastHour(journal.Filter{})
-	return r.refusalsIn(period{Name: periodHour, Since: f.Since, Before: f.Before}, account)
+	counts := r.refusalsIn(period{Name: periodHour, Since: f.Since, Before: f.Before}, account)
+	counts.unfit = r.findUnfit(counts.Groups)
+	return counts
 }
 
 // refusalsIn counts the refusals of an account, or with "" of all the user's accounts. If the count
@@ -158,8 +162,9 @@ func (r *request) refusedFigure(sum refusalSum) figure {
 func (r *request) refusalReasons(c refusalCounts) (rows []reasonRow) {
 	for _, g := range c.byReason {
 		list := refusedURL(cmp.Or(c.query.Account, g.Account), g.Reason, c.query.Since, c.query.Before)
+		reason := r.words.Word("refusal."+g.Reason, g.Reason)
 		rows = append(rows, reasonRow{
-			Text: r.words.Word("refusal."+g.Reason, g.Reason), Outcome: r.t("traffic.outcome." + string(g.Class)),
+			Text: r.words.Word("unfit.counted."+g.Reason, reason), Outcome: r.t("traffic.outcome." + string(g.Class)),
 			Number: linkedNumber{r.refusalNumber(g.Count, c.Total.AtLeast), list}, Usual: "–",
 			Lost: g.Class == refusals.Lost, count: g.Count,
 		})

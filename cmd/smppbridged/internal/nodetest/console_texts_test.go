@@ -125,8 +125,8 @@ func TestConsoleShowsDraftsThatAreFitToFile(t *testing.T) {
 		shows []string
 	}{
 		"identical": {"危急值：肿瘤科12床李建国，乙肝表面抗原阳性，请立即处理。", []string{"is a real message", "!>Example<", "!示例"}},
-		"addresses": {"服务器10.0.N.N已宕机，请值班人员尽快登录检查。", []string{`"impossible" data-texts="20"`, "!Submit this draft", "shorten: true"}},
-		"near":      {"您的验证码为4711N，5分钟内有效，请勿泄露。", []string{"First difference", "!为4711", "!shorten: true"}},
+		"addresses": {"服务器10.0.N.N已宕机，请值班人员尽快登录检查。", []string{`"impossible" data-texts="20"`, "!Submit this draft", "switch on shorten"}},
+		"near":      {"您的验证码为4711N，5分钟内有效，请勿泄露。", []string{"First difference", "!为4711", "!switch on shorten"}},
 		"payment":   {"您正在支付N.50元，验证码4711N，5分钟内有效。", []string{`data-class="otp"`, "Values left out", "whole text as a notification", "reviewer may reject"}},
 		"locker":    {"包裹已到N号柜，凭验证码4711N取件。", []string{`data-class="notice"`, "submit only the code"}},
 	} {

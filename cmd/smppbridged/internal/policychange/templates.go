@@ -12,6 +12,7 @@ import (
 	"smppbridge/bridge/provider"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/policytext"
+	"smppbridge/cmd/internal/templatecheck"
 	"smppbridge/configs"
 	"smppbridge/configs/textfile"
 )
@@ -71,8 +72,24 @@ func (s *Service) AddTemplates(ctx context.Context, req adminapi.NewTemplates, a
 				return err
 			}
 		}
+		d.noteHidden(choices)
 		return nil
 	})
+}
+
+// noteHidden adds to the answer which of the new templates would get no messages.
+func (d *draft) noteHidden(choices adminapi.TemplateChoices) {
+	next, err := configs.ParsePolicy("policy", []byte(d.text))
+	if err != nil {
+		return // The policy's checks follow, and explain the fault.
+	}
+	for _, c := range choices {
+		for _, h := range templatecheck.Hidden(next, c.Template) {
+			if h.Template == c.Template {
+				d.answer.Hidden = append(d.answer.Hidden, h)
+			}
+		}
+	}
 }
 
 // shortenCodes names the first templates for the history, and counts the others.

@@ -31,7 +31,8 @@ func isEdit(p store.Policy) bool {
 	switch command.Name {
 	case adminapi.CommandAccountAdd, adminapi.CommandAccountRemove, adminapi.CommandAccountSet,
 		adminapi.CommandPassword, adminapi.CommandPasswordAgain, adminapi.CommandPasswordFinish,
-		adminapi.CommandTemplateAdd, adminapi.CommandTemplateRemove, adminapi.CommandSignatureAdd, adminapi.CommandPriceSet:
+		adminapi.CommandTemplateAdd, adminapi.CommandTemplateRemove, adminapi.CommandTemplateShorten,
+		adminapi.CommandSignatureAdd, adminapi.CommandPriceSet:
 		return true
 	}
 	return false

@@ -15,6 +15,7 @@ import (
 	"smppbridge/bridge/template"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/onboard/drafts"
+	"smppbridge/cmd/internal/templatecheck"
 	"smppbridge/cmd/internal/wording"
 	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/cmd/smppctl/internal/policycmd"
@@ -247,15 +248,9 @@ func (l *linter) checkOverlaps() {
 	} else {
 		list, omitted = l.set.OverlapsWithin(l.users.lists)
 	}
-	numbers := make(map[string]string)
-	for _, t := range l.policy.Templates {
-		numbers[t.Code] = cmp.Or(t.Numbers, l.policy.Classes[t.Class].Numbers, configs.NumbersMainland)
-	}
-	for _, o := range list {
-		winsEverywhere := numbers[o.Winner] == configs.NumbersAny || numbers[o.Winner] == numbers[o.Loser]
+	for _, o := range templatecheck.ByDestination(l.policy, list) {
 		switch who := l.users.names(l.words, o.Winner, o.Loser); {
-		case !winsEverywhere && numbers[o.Loser] != configs.NumbersAny: // The phone chooses between them.
-		case o.Hidden && winsEverywhere:
+		case o.Hidden:
 			l.warn(o.Loser, "never sent for %s: %s wins for all its texts, such as %q", cmp.Or(who, l.words.Text("lint.anybody")), o.Winner, o.Text)
 		case o.ByCode:
 			l.warn(o.Loser, "overlaps %s, for %s: %q fits both, and %s is sent because its code is the lower one", o.Winner, cmp.Or(who, l.words.Text("lint.all")), o.Text, o.Winner)

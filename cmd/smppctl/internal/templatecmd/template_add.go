@@ -28,6 +28,10 @@ Accounts without a list of templates can use it immediately. Specify the other a
 			if err != nil {
 				return f.Explain(cmd, err, f.DryRun)
 			}
+			for _, h := range done.Hidden {
+				page := "/templates/" + adminapi.Segment(h.By) + "/remove"
+				done.Warnings = append(done.Warnings, cli.Translate(cmd, "hidden.page", cli.WordsOf(cmd).HiddenWarning(h), page))
+			}
 			return f.Report(cmd, done, describeTemplate(cmd, *done.Template, done.Name)...)
 		},
 

@@ -1,0 +1,41 @@
+package wording
+
+import (
+	"regexp"
+
+	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/store/journal/refused"
+)
+
+// HiddenWarning says that one template takes all messages of another, and what to do about it.
+func (l *Language) HiddenWarning(h adminapi.HiddenTemplate) string {
+	warning := l.Text("hidden.warning", h.By, h.Template, l.Names(h.Accounts))
+	if len(h.Lacking) > 0 {
+		return l.Text("hidden.lacking", warning, h.Template, l.Names(h.Lacking))
+	}
+	return warning
+}
+
+// AdvisesReplacement reports whether the advice for a receipt's err is to replace the template.
+func AdvisesReplacement(err string) bool { return findAdvice(failureAdvice, err).staff == "attribute" }
+
+// An UnfitValue names the variable that has refused a value of a text whose wording has a template.
+type UnfitValue struct{ Template, Variable string }
+
+// These match the stored details of such a refusal, whose released reason is that of a missing
+// template. The first must match the whole detail, because a further part names another cause.
+var (
+	unfitDetail = regexp.MustCompile(`^(?:variable_refused|bad_character): template ([^;]+), variable ([^;]+)$`)
+	shortenCure = regexp.MustCompile(`; if the variable (\S+) of (\S+) is free text,`)
+)
+
+// UnfitValueOf returns nil if a submit was refused for another cause than a value.
+func UnfitValueOf(r refused.Record) *UnfitValue {
+	if m := shortenCure.FindStringSubmatch(r.Detail); m != nil {
+		return &UnfitValue{Template: m[2], Variable: m[1]}
+	}
+	if m := unfitDetail.FindStringSubmatch(r.Detail); m != nil {
+		return &UnfitValue{Template: m[1], Variable: m[2]}
+	}
+	return nil
+}

@@ -1,0 +1,184 @@
+package nodetest
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"smppbridge/bridge/aliyun/aliyunsim"
+	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/smppbridged/internal/node"
+	"smppbridge/smpp"
+)
+
+const (
+	welcomeWording = "${name}您好，欢迎入职。"
+	alarmWording   = "监控告警：${summary}，已持续${count}分钟。"
+	alarmWithIP    = "监控告警：主机10.0.0.7宕机，已持续5分钟。"
+	alarmVariables = "/templates/SMS_7/variables"
+)
+
+// startTemplateWork gives the account otp a template for alarms, and SMS_5, which takes only Chinese
+// names. The provider also has SMS_6, which takes any name.
+func startTemplateWork(t *testing.T) (*System, userClient) {
+	sim, addr := newSimulator(t, func(c *aliyunsim.Config) {
+		c.Accounts[0].Templates = append(c.Accounts[0].Templates,
+			aliyunsim.Template{Code: "SMS_5", Type: aliyunsim.TypeNotice, Content: welcomeWording, Variables: map[string]aliyunsim.Variable{"name": {Attribute: "name"}}},
+			aliyunsim.Template{Code: "SMS_6", Type: aliyunsim.TypeNotice, Content: welcomeWording},
+			aliyunsim.Template{Code: "SMS_7", Type: aliyunsim.TypeNotice, Content: alarmWording})
+	})
+	s := NewSystem(t, sim, addr, func(o *node.Options) { // Without a long template, a long alarm has another reason.
+		o.Policy = []byte(strings.Replace(string(o.Policy), "max: 1000", "max: 35", 1))
+	})
+	s.Start()
+	s.EndWithTest()
+	user := userAt(t, s.HTTPAddr.String())
+	user.expect(200, `POST /v1/templates {"template":"SMS_5","accounts":["otp","slow"]}`, `POST /v1/templates {"template":"SMS_7","accounts":["otp"]}`)
+	return s, user
+}
+
+func TestTemplatesPageFollowsAReview(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		s, user := startTemplateWork(t)
+		after := func(status aliyunsim.Status) browsedPage {
+			audit := aliyunsim.Audit{Account: aliyunsim.DevConfig().Accounts[0].Name, Template: "SMS_6", Status: status, Reason: "<u>场景不明确"}
+			Want(t, "error", s.Sim.SetAudit(audit), nil)
+			user.browse(200, "/templates").submit(303, "Check now").leadsTo("/templates")
+			return user.browse(200, "/templates")
+		}
+		after(aliyunsim.StatusInit).shows("SMS_6", "in review at", "Last checked", "!SMS_6/add")
+		after(aliyunsim.StatusNotPass).shows("rejected by", "&lt;u&gt;场景不明确", "!SMS_6/add")
+		user.browse(200, "/templates?name=告警").shows("!SMS_6")
+		after(aliyunsim.StatusCancel).shows("!SMS_6")
+		after(aliyunsim.StatusPass).shows("SMS_6/add", "!approved by", "!场景不明确")
+		after(aliyunsim.StatusInit)
+
+		s.fault(aliyunsim.Fault{Action: "QuerySmsTemplateList", Kind: aliyunsim.FaultBusiness, Code: "isp.RAM_PERMISSION_DENY"})
+		user.browse(200, "/templates").submit(409, "Check now").shows("could not be asked", "SMS_6")
+
+		viewer, _ := s.addStaff()
+		limited := user.as(rootOf(s).expect(200, `POST /v1/users {"name":"li","role":"operate","token":true,"accounts":["otp"]}`).field("secret"))
+		viewer.browse(200, "/templates").shows("SMS_6", "!Check now")
+		limited.browse(200, "/templates").shows("!SMS_6", "!Check now")
+		for _, other := range []userClient{viewer, limited} {
+			other.browse(200, "/templates/SMS_7").shows("!" + alarmVariables)
+			other.browse(403, "/templates/check", "", "")
+			other.browse(403, alarmVariables, "", "")
+		}
+	})
+}
+
+func TestReplacedTemplateIsUsed(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		const text, removal = "Tom Smith您好，欢迎入职。", "/templates/SMS_5/remove"
+		const warning = "SMS_5 takes all messages that match SMS_6 (accounts: otp)"
+		s, user := startTemplateWork(t)
+		c := s.Bind("otp", smpp.Transceiver)
+		pageOf := func(text string) browsedPage {
+			id := c.MustSubmit(Phone, text)
+			c.Receipt(id)
+			wait(t, t.Context(), time.Minute)
+			return user.browse(200, "/messages/"+id)
+		}
+		pageOf("王伟您好，欢迎入职。").shows("!" + removal)
+		pageOf("Tom您好，欢迎入职。").shows("037", "wider variable", removal)
+		pageOf(text).shows("044", "wider variable", removal)
+
+		user.browse(200, "/templates/SMS_6/add", "account", "otp").shows(warning, "may be refused: slow", removal, "verdict warn")
+		user.browse(200, "/templates/SMS_6").shows(warning, removal, "!no known problem")
+		wantTexts(t, user.expect(200, `POST /v1/templates {"template":"SMS_5"}`).body, "!hidden")
+		form := user.browse(200, removal)
+		form.shows(warning, "name the code SMS_5", "do not carry over")
+		form.submit(200, "Remove the template")
+		Want(t, "receipt", c.Receipt(c.MustSubmit(Phone, text)).State, smpp.StateDelivered)
+		user.browse(200, "/templates/SMS_6").shows("!SMS_5")
+	})
+}
+
+func TestUnfitValueLeadsToItsVariable(t *testing.T) {
+	for name, text := range map[string]string{
+		"address":                  alarmWithIP,
+		"long":                     strings.Replace(alarmWithIP, "10.0.0.7", strings.Repeat("甲", 40), 1),
+		"longer than any template": strings.Replace(alarmWithIP, "10.0.0.7", strings.Repeat("甲", 900), 1),
+		"not free text":            "监控告警：宕机，已持续10.0.0.7分钟。",
+	} {
+		t.Run(name, func(t *testing.T) {
+			InFakeTime(t, func(t *testing.T) {
+				s, user := startTemplateWork(t)
+				c := s.Bind("otp", smpp.Transceiver)
+				for _, count := range []int{1, 20} { // The second round raises problems.
+					for range count {
+						c.submit(Phone, "", withPayload(t, text))
+						wait(t, t.Context(), 5*time.Second)
+					}
+					for _, path := range []string{"/", "/accounts", "/accounts/otp", "/accounts/otp/refused"} {
+						user.browse(200, path).shows("A value does not fit the variable", alarmVariables, "!template missing", "!Add the templates")
+					}
+				}
+				user.browse(200, "/templates", "account", "otp", "text", text).shows("A value does not fit", alarmVariables)
+			})
+		})
+	}
+}
+
+func TestMissingTemplateIsNoUnfitValue(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		s, user := startTemplateWork(t)
+		c := s.Bind("otp", smpp.Transceiver)
+		after := func(text string) browsedPage {
+			c.submit(Phone, text)
+			wait(t, t.Context(), time.Minute)
+			return user.browse(200, "/accounts/otp")
+		}
+		after("明日停水，请提前储水。").shows("template missing", "!/variables")
+		after(alarmWithIP).shows("template missing", "Add the templates", alarmVariables)
+		user.browse(200, "/templates/SMS_7/remove").submit(200, "Remove the template")
+		user.browse(200, "/accounts/otp").shows("template missing", "!/variables")
+	})
+}
+
+func TestConsoleSwitchesShorten(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		s, user := startTemplateWork(t)
+		user.expect(200, `POST /v1/accounts/otp/settings {"settings":{"keep_unmatched":"true"}}`)
+		c := s.Bind("otp", smpp.Transceiver)
+		c.Receipt(c.MustSubmit(Phone, alarmWithIP))
+		wait(t, t.Context(), 2*time.Minute)
+		user.browse(200, "/accounts/otp").shows("messages kept", "!template missing")
+		user.browse(200, "/accounts/otp/kept").shows(alarmVariables, "!Needs a template")
+		user.browse(200, "/accounts/otp/texts").shows(alarmVariables)
+
+		before := string(s.Store.Policy().Doc)
+		form := user.browse(200, alarmVariables)
+		form.shows(`value="count" disabled`, `!value="summary" disabled`, "1 to 35 characters", "never codes, amounts")
+		form.submit(400, "Save", "shorten", "count")
+		form.submit(200, "Save", "shorten", "summary").shows("shorten: true", "Send 1")
+		form.submit(409, "Save").shows(`value="summary" checked`)
+		Want(t, "receipt", c.Receipt(c.MustSubmit(Phone, alarmWithIP)).State, smpp.StateDelivered)
+		user.browse(200, "/policy").shows("template shorten SMS_7")
+		user.browse(200, alarmVariables, "variable", "summary")
+		Want(t, "policy", string(s.Store.Policy().Doc), before)
+
+		user.browse(200, "/templates/SMS_100000001/variables").shows("must arrive whole", "4 to 6", "!Save")
+		user.browse(404, "/templates/SMS_6/variables")
+		user.expect(404, `POST /v1/templates/SMS_6/shorten {"variables":{"name":true}}`)
+		user.expect(400, `POST /v1/templates/SMS_7/shorten {"variables":{"other":false}}`)
+	})
+}
+
+func TestShortenKeepsTheOtherRules(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		s, user := startTemplateWork(t)
+		first := string(s.Store.Policy().Doc)
+		for _, vars := range []string{" {summary: {max: 20}}", " {count: {kind: digits}}", "\n      summary:\n        kind: others", "\n      count: {kind: digits}"} {
+			doc := strings.Replace(first, "- code: SMS_7\n", "- code: SMS_7\n    vars:"+vars+"\n", 1)
+			wantTexts(t, doc, vars)
+			postPolicy(s, adminapi.PolicyRequest{Document: doc}, 200)
+			before := string(s.Store.Policy().Doc)
+			user.expect(200, `POST /v1/templates/SMS_7/shorten {"variables":{"summary":true}}`)
+			user.browse(200, alarmVariables).shows(`value="summary" checked`)
+			user.expect(200, `POST /v1/templates/SMS_7/shorten {"variables":{"summary":false}}`)
+			Want(t, "policy", string(s.Store.Policy().Doc), before)
+		}
+	})
+}
