@@ -49,6 +49,26 @@ func TestCodeWithoutAnAnswerGetsASecondSMS(t *testing.T) {
 	})
 }
 
+// Each change of the policy begins a new search. The simulation's judge excuses the delay of that
+// search, so it would not notice a forgotten code.
+func TestPolicyChangeForgetsNoWaitingCode(t *testing.T) {
+	const callEnds = 2*delay + checkInterval/2
+	for name, changeAt := range map[string]time.Duration{
+		"before the search has read the call": delay / 2,
+		"while the search watches the code":   delay + delay/2,
+		"just before the code is due":         callEnds,
+	} {
+		inRig(t, name, store.Version, func(t *testing.T, r *rig) {
+			time.AfterFunc(changeAt+checkInterval/4, func() { r.editPolicy("system_id: bank", "system_id: other") })
+			time.AfterFunc(callEnds, func() { r.finish(store.OutcomeAccepted) })
+			r.watch(callEnds + checkInterval)
+			if r.status(r.code).Partner == 0 {
+				t.Error("the code has no second SMS")
+			}
+		})
+	}
+}
+
 func TestCodeIsNotDue(t *testing.T) {
 	inRig(t, "an earlier leader has queued the second SMS", store.Version, func(t *testing.T, r *rig) {
 		r.finish(store.OutcomeAccepted)
