@@ -43,6 +43,8 @@ func (s *routeStates) rank(r *policy.Route, w group, failed []string) int {
 	switch x := s.get(r); {
 	case x.paused || !x.circuit.closed() && !x.circuit.exempt.covers(w):
 		return rankUnusable
+	case listed(w.move.excluded, r) && s.hasBetterRoute(w, r):
+		return rankUnusable
 	case slices.Contains(failed, r.Name) || listed(w.move.rejectedBy, r):
 		return rankFailed
 	case listed(w.move.left, r) && x.unaccepted.givesUp(s.node.Steady()):

@@ -34,6 +34,7 @@
 //	commit.go        commits the Begin command, which checks the limits of routes and phone numbers
 //	send.go          makes the calls concurrently
 //	other_way.go     lets a route that accepts nothing give up the messages that have another way
+//	detour.go        lets a message that a backup route has rejected wait for its primary route
 //	doubt.go         makes a refusal uncertain if an earlier call may have sent the message
 //	confirmed.go     counts an unanswered call as a success once a report or query confirms it
 //	feedback.go      uses the answer to update the circuit breaker (circuit.go) and rate (rate.go)

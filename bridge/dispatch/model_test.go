@@ -90,16 +90,29 @@ func TestModel(t *testing.T) {
 	// With one thread, the goroutines run in nearly the same order each time, and need less processor time.
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
 	table, answers := readSceneTable(t), modelAnswers(t)
+	played := make(map[string]counts)
+	play := func(t *testing.T, s *scene) counts {
+		if _, ok := played[s.name()]; !ok {
+			synctest.Test(t, func(t *testing.T) { played[s.name()] = playScene(t, s, answers) })
+			t.Logf("%s: %+v", s.name(), played[s.name()])
+		}
+		return played[s.name()]
+	}
 	for _, s := range table.scenes {
 		if testing.Short() && !s.quick {
 			continue
 		}
 		t.Run(s.name(), func(t *testing.T) {
-			var got counts
-			synctest.Test(t, func(t *testing.T) { got = playScene(t, s, answers) })
-			t.Logf("%s: %+v", s.name(), got)
+			got := play(t, s)
 			if got.twice > 0 {
 				t.Errorf("%d messages were sent twice", got.twice)
+			}
+			if s.spareMustNotHarm() {
+				alone := *s
+				alone.spare = "none"
+				if without := play(t, &alone); got.lost > without.withMargin().lost {
+					t.Errorf("%d messages were lost, but only %d without the backup route", got.lost, without.lost)
+				}
 			}
 			switch {
 			case *modelSeed != budgetSeed:
@@ -113,6 +126,12 @@ func TestModel(t *testing.T) {
 	if *modelUpdate {
 		table.write(t)
 	}
+}
+
+// spareMustNotHarm reports whether the scene may lose no more messages than without its backup route.
+// README.md has the reason for each exception.
+func (s *scene) spareMustNotHarm() bool {
+	return s.spare == "healthy" || s.spare == "rejects" && s.class != "promotion"
 }
 
 // playScene must run in fake time.

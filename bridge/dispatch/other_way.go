@@ -46,6 +46,7 @@ func (s *routeStates) onlyRetries(r *policy.Route) bool {
 // A move holds the routes that a waiting message has left. The names are separated by blanks.
 type move struct {
 	rejectedBy string
+	excluded   string // those of rejectedBy that are unusable while the message has a better route
 	left       string // until the next call: the routes that kept retrying the message
 	origin     string // the first route that it left for retries; later calls keep this
 }
@@ -60,6 +61,7 @@ type verdict struct {
 	mayMove  bool          // the call sent nothing, and the route may be at fault
 	moves    bool          // the route gives up the messages
 	patience time.Duration // if positive: the time until it does
+	excludes bool          // only a better route keeps the rejection from being final; see move.excluded
 }
 
 // failed reports whether the answer is a failure for the route's circuit.
@@ -71,15 +73,16 @@ func (c *call) failed(a *provider.Answer) bool { return a.Outage || c.lost }
 // A refused batch is no failure: five lists with a bad number are no outage. A new leader knows a
 // message that was moving only by its err. Without another way, the next rejection ends that message.
 func (l *leadership) judge(c *call, id store.AttemptID, a *provider.Answer) {
-	c.mayMove = routeMayBeAtFault(a) && !l.isPromotion(c) && !l.wasInPartlySentBatch(c, a)
+	inTestMode := a.Kind == store.OutcomeRejected && a.Err == errTestMode && !errors.Is(a.Cause, fault.ErrStays)
+	c.mayMove = (routeMayBeAtFault(a) || inTestMode) && !l.isPromotion(c) && !l.wasInPartlySentBatch(c, a)
 	s := l.routes
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	x, p := s.states[c.route.Name], &c.members[0]
+	x := s.states[c.route.Name]
 	s.firstAttempt = min(cmp.Or(s.firstAttempt, id), id)
-	// A spare's account that is still in test mode must not end a message that was only throttled.
-	inTestMode := a.Kind == store.OutcomeRejected && a.Err == errTestMode && !errors.Is(a.Cause, fault.ErrStays)
-	c.mayMove = c.mayMove || inTestMode && c.isDetour()
+	if inTestMode && !s.isDetour(c) { // Test mode starts no failover, but must not end a detour.
+		c.mayMove = false
+	}
 	switch {
 	case a.Kind == store.OutcomeAccepted:
 		x.unaccepted = unaccepted{}
@@ -88,17 +91,28 @@ func (l *leadership) judge(c *call, id store.AttemptID, a *provider.Answer) {
 	case !c.mayMove:
 	case len(c.members) > 1 && !a.Whole:
 		// The members wait for queries. Spare the next ones that wait.
-		if s.hasOtherWay(c, nil) {
+		if s.hasOtherWay(c, nil) || s.isDetour(c) {
 			x.singly[c.key.template] = true
 		}
 	case a.Kind == store.OutcomeRejected:
-		for i := range c.members {
-			x.unaccepted.rejected.add(c.members[i].phone())
-		}
-		movedByOldLeader := c.repeats(a) && p.Status.Attempt < s.firstAttempt
-		c.moves = (x.unaccepted.rejected.full() || movedByOldLeader) && s.hasOtherWay(c, nil) || c.isDetour()
+		s.judgeRejection(x, c, a)
 	default:
 		s.judgeRetry(x, c)
+	}
+}
+
+// judgeRejection decides whether a rejection that may be the route's fault is final. The caller must hold s.mu.
+func (s *routeStates) judgeRejection(x *routeState, c *call, a *provider.Answer) {
+	for i := range c.members {
+		x.unaccepted.rejected.add(c.members[i].phone())
+	}
+	p := &c.members[0]
+	movedByOldLeader := c.repeats(a) && p.Status.Attempt < s.firstAttempt
+	failsOver := (x.unaccepted.rejected.full() || movedByOldLeader) && s.hasOtherWay(c, nil)
+	c.moves = failsOver || c.canReturnToOrigin()
+	if !c.rejectionMoves(a) && s.hasBetterRoute(p.group(), c.route) {
+		c.moves = true
+		c.excludes = true
 	}
 }
 
@@ -142,20 +156,6 @@ func (l *leadership) isPromotion(c *call) bool {
 func (p *plannedMessage) offersOptOut() bool {
 	_, _, found := template.FindOptOut(p.original().Text)
 	return found && !p.template.ClassRules.Urgent
-}
-
-// isDetour reports whether the call's messages came here from a route that only retried them, and so
-// can return there. That route need not be usable now.
-//
-// A rejection that may be the spare's fault then does not end them, but lengthens their backoff.
-func (c *call) isDetour() bool {
-	p := &c.members[0]
-	for r := range p.routes.All() {
-		if r.Name == p.move.origin {
-			return r.Name != c.route.Name && !listed(p.move.rejectedBy, r)
-		}
-	}
-	return false
 }
 
 // wasInPartlySentBatch reports whether the provider rejects a message after it has sent others of its batch.
@@ -202,9 +202,13 @@ func (s *routeStates) noteMoves(c *call, rejected bool) {
 	}
 	for i := range c.members {
 		p := &c.members[i]
-		m := move{rejectedBy: p.move.rejectedBy, origin: p.move.origin}
+		m := p.move
+		m.left = ""
 		if rejected && !listed(m.rejectedBy, c.route) {
 			m.rejectedBy += " " + c.route.Name
+		}
+		if c.excludes && !listed(m.excluded, c.route) {
+			m.excluded += " " + c.route.Name
 		}
 		if c.moves && !rejected {
 			m.left = strings.Join(s.failed[p.Number], " ")

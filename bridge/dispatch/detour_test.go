@@ -1,0 +1,190 @@
+package dispatch
+
+import (
+	"context"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"smppbridge/bridge/internal/fault"
+	"smppbridge/bridge/policy"
+	"smppbridge/bridge/provider"
+	"smppbridge/store"
+)
+
+// detourPolicy adds an account with the primary route a1 and the backup route b1.
+var detourPolicy = sparePolicy + "\n" + `  - {system_id: site, password_hash: "HASH", sign_name: 测试, routes: [a1, b1]}`
+
+var (
+	inArrears = provider.Answer{Kind: store.OutcomeRetry, Account: true, Code: "arrears", Err: "020", RequestID: "1", Whole: true}
+	noService = provider.Answer{Kind: store.OutcomeRetry, Outage: true, Err: "097", Whole: true}
+)
+
+func rejectionWith(err string, cause error) provider.Answer {
+	a := badSignature
+	a.Err = err
+	a.Cause = cause
+	return a
+}
+
+// A detourRig gives route a1 its own response. The methods "fail" and wantFailedAtMost concern the other routes.
+type detourRig struct {
+	*pingRig
+	primaryMu sync.Mutex
+	primary   provider.Answer // guarded by primaryMu; the zero value accepts
+}
+
+// onDetour runs f while the primary route and the backup routes give these responses.
+func onDetour(t *testing.T, name, doc string, primary, backup provider.Answer, f func(*testing.T, *detourRig)) {
+	t.Helper()
+	underNewLeader(t, name, doc, func(t *testing.T, inner *pingRig) {
+		pass(time.Second)
+		r := &detourRig{pingRig: inner, primary: primary}
+		r.sender = r
+		r.fail(backup, allCalls)
+		f(t, r)
+	})
+}
+
+// Send implements provider.Sender.
+func (r *detourRig) Send(ctx context.Context, c provider.Call) provider.Answer {
+	r.primaryMu.Lock()
+	primary := r.primary
+	r.primaryMu.Unlock()
+	switch {
+	case c.Route != "a1":
+		return r.pingRig.Send(ctx, c)
+	case primary.Kind == 0:
+		return r.rig.Send(ctx, c)
+	}
+	return primary
+}
+
+func (r *detourRig) primaryResponds(a provider.Answer) {
+	r.primaryMu.Lock()
+	defer r.primaryMu.Unlock()
+	r.primary = a
+}
+
+func (r *detourRig) wantEnding(after time.Duration, want store.Ending, numbers ...store.Number) {
+	r.t.Helper()
+	pass(after)
+	for _, n := range numbers {
+		if got := r.status(n); got.Ending != want {
+			r.t.Fatalf("after %v: message %s is %v with ending %d, want ending %d", after, n, got.State, got.Ending, want)
+		}
+	}
+}
+
+func TestRejectedDetourWaitsForThePrimaryRoute(t *testing.T) {
+	for name, primary := range map[string]provider.Answer{"arrears": inArrears, "an outage": noService} {
+		for _, err := range []string{"032", "053", errTestMode} {
+			onDetour(t, name+", "+err, detourPolicy, primary, rejectionWith(err, nil), func(t *testing.T, r *detourRig) {
+				waiting := r.acceptSpaced("site", "知1", 1, 10)
+				r.wantState(5*time.Minute, store.StateRetry, waiting...)
+				r.wantFailedAtMost(len(waiting))
+				r.primaryResponds(provider.Answer{})
+				r.wantSentOn("a1", 3*maxBackoff, waiting...)
+			})
+		}
+	}
+}
+
+func TestEndOfTheWaitForThePrimaryRoute(t *testing.T) {
+	for name, then := range map[string]func(*detourRig, []store.Number){
+		"it never returns": func(r *detourRig, codes []store.Number) {
+			r.wantEnding(6*time.Minute, store.EndExpired, codes...)
+		},
+		"it rejects too": func(r *detourRig, codes []store.Number) {
+			r.primaryResponds(badSignature)
+			r.wantEnding(2*maxBackoff, store.EndRejected, codes...)
+		},
+		"it is paused": func(r *detourRig, codes []store.Number) {
+			r.pause(policy.PauseRoute, "a1")
+			r.wantEnding(maxBackoff, store.EndRejected, codes...)
+		},
+		"it is paused, and the backup route is repaired": func(r *detourRig, codes []store.Number) {
+			r.endOutage()
+			r.pause(policy.PauseRoute, "a1")
+			r.wantSentOn("b1", maxBackoff, codes...)
+		},
+	} {
+		onDetour(t, name, detourPolicy, inArrears, badSignature, func(t *testing.T, r *detourRig) {
+			codes := r.acceptSpaced("site", "码1", 1, 10)
+			r.wantState(20*time.Second, store.StateRetry, codes...)
+			then(r, codes)
+		})
+	}
+}
+
+func TestFinalRejectionsOnADetour(t *testing.T) {
+	for name, tt := range map[string]struct {
+		backup provider.Answer
+		text   string
+	}{
+		"a bad number":                  {badNumber, "知1"},
+		"a block list":                  {rejectionWith("043", nil), "知1"},
+		"a code that is made permanent": {rejectionWith("032", fault.ErrStays), "知1"},
+		"a promotion":                   {badSignature, "销1，拒收请回复R"},
+		"a promotion in test mode":      {rejectionWith(errTestMode, nil), "销1，拒收请回复R"},
+	} {
+		onDetour(t, name, detourPolicy, inArrears, tt.backup, func(t *testing.T, r *detourRig) {
+			pass(2 * time.Hour) // 10:00 in China
+			r.wantEnding(atOnce, store.EndRejected, r.acceptTo("site", tt.text, 1))
+		})
+	}
+}
+
+func TestWhichRouteIsBetter(t *testing.T) {
+	for name, tt := range map[string]struct {
+		old, new string // in the policy
+		want     store.State
+	}{
+		"none at the same priority":        {"priority: 2", "priority: 0", store.StateFinal},
+		"none than the assigned route":     {"priority: 2", "percent: 100", store.StateFinal},
+		"any than an unassigned route":     {"priority: 2", "percent: 0", store.StateRetry},
+		"the assigned route than any else": {"name: a1,", "name: a1, percent: 100,", store.StateRetry},
+	} {
+		doc := strings.Replace(detourPolicy, tt.old, tt.new, 1)
+		onDetour(t, name, doc, inArrears, badSignature, func(t *testing.T, r *detourRig) {
+			r.wantState(time.Minute, tt.want, r.acceptTo("site", "知1", 1))
+		})
+	}
+}
+
+func TestRejectedDetourTriesTheNextBackupRoute(t *testing.T) {
+	onDetour(t, "a2 rejects", detourPolicy, noService, badSignature, func(t *testing.T, r *detourRig) {
+		r.fail(badSignature, onRoute("a2"))
+		r.wantSentOn("b1", atOnce, r.acceptTo("any", "知1", 1))
+	})
+}
+
+func TestRejectedBatchOnADetourEndsBatching(t *testing.T) {
+	ofOneMember := badSignature
+	ofOneMember.Whole = false
+	onDetour(t, "a1 is open", detourPolicy, noService, ofOneMember, func(t *testing.T, r *detourRig) {
+		r.trip("a1")
+		r.wantState(atOnce, store.StateUncertain, r.accept("site", "批1", 2)...)
+		r.wantState(atOnce, store.StateRetry, r.accept("site", "批1", 2)...)
+	})
+}
+
+func TestRepairedBackupRouteGetsTheMessage(t *testing.T) {
+	ofTheProvider := badSignature
+	ofTheProvider.ProviderOnly = true
+	twoProviders := strings.Replace(detourPolicy, "workers: 4, account: b,", "kind: smpp, credentials: b,", 1)
+	onDetour(t, "after a rejection of one provider", twoProviders, noService, ofTheProvider, func(t *testing.T, r *detourRig) {
+		waiting := r.acceptSpaced("site", "知1", 1, 10)
+		r.wantState(time.Minute, store.StateRetry, waiting...)
+		r.endOutage()
+		r.wantSentOn("b1", 2*maxBackoff, waiting...)
+	})
+	onDetour(t, "after throttling", detourPolicy, queueFull, badSignature, func(t *testing.T, r *detourRig) {
+		waiting := r.acceptSpaced("site", "知1", 1, 10)
+		r.wantState(time.Minute, store.StateRetry, waiting...)
+		r.primaryResponds(noService)
+		r.endOutage()
+		r.wantSentOn("b1", 3*maxBackoff, waiting...)
+	})
+}
