@@ -842,10 +842,18 @@ groups:
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#template-variables-differ'
 
       - alert: SmppbridgeSignatureUnregistered
-        expr: max by (account, carrier) (smppbridge_bridge_catalog_registrations{state=~"not_submitted|refused|lapsed"}) > 0
+        # The second term remembers a result with err 111 for a day, also if it was the first of its series.
+        expr: >-
+          max by (account, carrier) (smppbridge_bridge_catalog_registrations{state=~"not_submitted|refused|lapsed"}) > 0
+          or max_over_time(sum(
+            (smppbridge_bridge_results_total{error="111"} unless smppbridge_bridge_results_total{error="111"} offset 15m
+              and on (instance) up{job="smppbridge"} offset 15m == 1)
+            or increase(smppbridge_bridge_results_total{error="111"}[15m]))[24h:5m]) > 0
         labels: {severity: warn}
         annotations:
-          summary: A signature of the Alibaba Cloud account {{ $labels.account }} is not registered with the carrier {{ $labels.carrier }}.
+          summary: >-
+            {{ if $labels.carrier }}A signature of the Alibaba Cloud account {{ $labels.account }} is not registered with the carrier {{ $labels.carrier }}.
+            {{- else }}In the last 24 hours, messages failed with err 111, which usually means that a carrier had not registered their signature.{{ end }}
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#signature-unregistered'
 
       - alert: SmppbridgeUpstreamUnbound

@@ -85,7 +85,7 @@ func (s *keepingSite) discardAll() {
 	Want(s.T, "error of DiscardKept", err, nil)
 }
 
-func (s *keepingSite) stopFor(d time.Duration) {
+func (s *System) stopFor(d time.Duration) {
 	s.Stop()
 	time.Sleep(d)
 	s.Start()

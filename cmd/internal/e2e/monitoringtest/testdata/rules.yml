@@ -114,6 +114,22 @@ tests:
       - expr: count(ALERTS{texts="lost"})
         eval_time: 24h2m
         exp_samples: []
+  - name: one result with err 111 is a warning for a day, although the node stops; other errs are none
+    interval: 1m
+    input_series:
+      - {series: 'up{job="smppbridge"}', values: 1x40}
+      - {series: 'smppbridge_bridge_results_total{error="101"}', values: 0+1x40}
+      - {series: 'smppbridge_bridge_results_total{error="111"}', values: _x20 1x20}
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="SmppbridgeSignatureUnregistered"})
+        eval_time: 19m
+        exp_samples: []
+      - expr: count(ALERTS{alertname="SmppbridgeSignatureUnregistered",alertstate="firing",severity="warn"})
+        eval_time: 24h
+        exp_samples: [{labels: '{}', value: 1}]
+      - expr: count(ALERTS{alertname="SmppbridgeSignatureUnregistered"})
+        eval_time: 24h40m
+        exp_samples: []
   - name: half of the reports lack, then most, then all
     interval: 1m
     input_series:
