@@ -32,7 +32,9 @@ type Options struct {
 	// Existing lists the drafts from an earlier run. A text that matches one of these drafts
 	// produces no new draft.
 	Existing []*drafts.Draft
-	Rest     func(text string) // optional callback for each text that matches no draft
+	// Replacements is optional. Its result maps each former signature to the one that is sent instead.
+	Replacements func() map[string]string
+	Rest         func(text string) // optional callback for each text that matches no draft
 	// Matched is an optional callback for each other text.
 	Matched func(text string, d *drafts.Draft)
 }
@@ -161,6 +163,9 @@ func (c *Corpus) count(r *Result, o Options, signs signing, existing, proposed m
 	}
 	err := c.replay(func(text string) {
 		name, body := signs.cut(text)
+		if name != "" && o.Replacements != nil {
+			name = cmp.Or(o.Replacements()[name], name)
+		}
 		signature := r.countSignature(signatures, name)
 		d := existing.match(body)
 		if d == nil {

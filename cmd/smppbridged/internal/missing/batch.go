@@ -59,7 +59,7 @@ func (f *finder) try(groups []*Group) (_ Batch, ok bool) {
 		if v.isSent() && f.templates[v.code] != nil {
 			b.Sent += m.count
 		}
-		if v.isSent() && !m.isSent() && v.changes(m.text) {
+		if v.isSent() && !m.isSent() && v.changes(f.account.TemplateSet.WithCurrentSignature(m.text)) {
 			b.Changed += m.count
 		}
 	}

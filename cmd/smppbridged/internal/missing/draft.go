@@ -175,7 +175,7 @@ func (f *finder) overfilled(t tie, g *Group) string {
 
 func (f *finder) addDraft(d *drafts.Draft, ties []tie, members []*member) {
 	first := members[0]
-	d.Signature = cmp.Or(d.Signature, f.account.SignName)
+	d.Signature = cmp.Or(f.account.TemplateSet.CurrentSignature(d.Signature), f.account.SignName)
 	var approved, filed tie
 	for _, c := range ties {
 		t := f.templates[c.Code]

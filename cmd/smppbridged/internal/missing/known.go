@@ -52,6 +52,11 @@ func (s Signature) Suits(templateType string) bool {
 // Obtainable reports whether a change of the policy is enough to use the signature.
 func (s Signature) Obtainable() bool { return s.State.Passed() || s.InPolicy && s.State == "" }
 
+// MayNeedReplacement reports whether Alibaba Cloud or a carrier would stop messages with the signature.
+func (s Signature) MayNeedReplacement() bool {
+	return s.Name != "" && (!s.Obtainable() || s.CodesOnly || len(s.Unregistered) > 0)
+}
+
 // known holds what the policy and Alibaba Cloud have. It leaves out the templates for any text,
 // because a text that they take still needs its own.
 type known struct {
@@ -90,6 +95,9 @@ func newKnown(doc *configs.Policy, account *policy.Account, catalogs []catalog.S
 	k := &known{doc: doc, account: account, templates: map[string]*Template{}, signs: map[string]Signature{},
 		unadopted: map[string]*provider.CatalogTemplate{},
 		listed:    append([]string{unsigned}, doc.Signatures...)}
+	for _, former := range doc.FormerSignatures {
+		k.listed = append(k.listed, former.Name)
+	}
 	var cloud []*provider.CatalogTemplate
 	for _, c := range catalogs {
 		for i := range c.Templates {
@@ -267,7 +275,7 @@ func (k *known) compile(templates ...template.Template) matcher {
 
 // newSet leaves out the templates that are invalid, such as one that begins with a signature.
 func (k *known) newSet(templates []template.Template, signatures []string) *template.Set {
-	var options []template.SetOption
+	options := []template.SetOption{template.FormerSignatures(k.doc.SignatureReplacements())}
 	if k.doc.RefuseTraditional {
 		options = append(options, template.RefuseTraditional())
 	}

@@ -82,6 +82,9 @@ func (f *finder) masked(g *Group, text string) string {
 	} else if match, err := f.approved.match(text); err == nil {
 		fixed = append(fixed, f.templates[match.Code].Text)
 	}
+	for _, former := range f.doc.FormerSignatures {
+		fixed = append(fixed, former.Name)
+	}
 	sign := f.approved.listing.Explain(text, f.approved.options, 0).SignName
 	return mask(text, strings.Join(append(fixed, sign, g.Signature.Name), "\x00"))
 }

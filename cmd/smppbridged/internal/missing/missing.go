@@ -124,7 +124,7 @@ func (f *finder) place(m *member) bool {
 	if m.isSent() && m.today.unconfirmed {
 		f.report.Unconfirmed[m.today.sign] += m.count
 	}
-	if m.isSent() && m.today.changes(m.text) {
+	if m.isSent() && m.today.changes(f.account.TemplateSet.WithCurrentSignature(m.text)) {
 		f.report.Reworded[m.today.code] += m.count
 	}
 	switch {

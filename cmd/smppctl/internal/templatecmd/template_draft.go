@@ -2,18 +2,22 @@ package templatecmd
 
 import (
 	"bufio"
+	"context"
 	"errors"
 	"fmt"
 	"net/url"
 	"os"
 	"path/filepath"
 	"strings"
+	"sync"
+	"time"
 
 	"github.com/spf13/cobra"
 
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/onboard/drafts"
 	"smppbridge/cmd/internal/onboard/infer"
+	"smppbridge/cmd/internal/policytext"
 	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/cmd/smppctl/internal/onboard/source"
 	"smppbridge/configs/textfile"
@@ -80,6 +84,7 @@ func (f *draftFlags) run(cmd *cobra.Command, paths []string) error {
 		return textfile.Errorf("the input contains no texts")
 	}
 	f.infer.Existing, f.infer.HoldOut = file.Drafts, true
+	f.infer.Replacements = sync.OnceValue(func() map[string]string { return f.signatureReplacements(cmd.Context()) })
 	result, err := f.inferWithRest(corpus)
 	if err != nil {
 		return err
@@ -96,6 +101,18 @@ func (f *draftFlags) run(cmd *cobra.Command, paths []string) error {
 	table.Rowf("%s: %s added, %d unchanged. Next: smppctl template review %[1]s",
 		f.output, cli.Noun("draft").In(table.Words).CountFor(cmd.OutOrStdout(), added), len(file.Drafts)-added)
 	return table.Flush()
+}
+
+// signatureReplacements returns the former signatures of the active policy. Drafting also works
+// without a node, and "template adopt" then applies them.
+func (f *draftFlags) signatureReplacements(ctx context.Context) map[string]string {
+	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
+	defer cancel()
+	active, err := adminapi.GetPolicy.Call(ctx, f.node, adminapi.Empty{}, nil)
+	if err != nil {
+		return nil
+	}
+	return policytext.Parse([]byte(active.Document)).SignatureReplacements()
 }
 
 func (f *draftFlags) validate(paths []string) error {

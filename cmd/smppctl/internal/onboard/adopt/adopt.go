@@ -166,13 +166,19 @@ func templateEntry(d *drafts.Draft) string {
 }
 
 func (c *Change) selectSignatures(content *drafts.Content) {
+	replacements := c.old.SignatureReplacements()
 	for _, s := range content.Signatures {
 		switch {
 		case s.Name == "":
-		case s.State == drafts.Approved:
+		case s.State == drafts.Approved, replacements[s.Name] != "":
 			c.signatures = append(c.signatures, s.Name)
 		case !slices.Contains(c.signatures, s.Name) && !slices.Contains(c.old.Signatures, s.Name):
 			c.note("The signature %s is left out: it is not known to be approved.", s.Name)
+		}
+	}
+	for i, name := range c.signatures {
+		if use, isFormer := replacements[name]; isFormer {
+			c.signatures[i] = use
 		}
 	}
 }
