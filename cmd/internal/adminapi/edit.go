@@ -133,6 +133,14 @@ type NewSignature struct {
 	EditOptions
 }
 
+// SignatureReplacement is the body of POST /v1/signatures/replace.
+type SignatureReplacement struct {
+	Signature string   `json:"signature"`          // the SignName that clients submit
+	Use       string   `json:"use"`                // the approved SignName that is sent instead
+	Accounts  []string `json:"accounts,omitempty"` // further accounts whose lists of signatures get Use
+	EditOptions
+}
+
 // A PolicyEdit is the response to a request that edits the policy document.
 type PolicyEdit struct {
 	PolicyChange
@@ -155,6 +163,7 @@ type PolicyEdit struct {
 
 	// A new signature has a Name too. These accounts may use it.
 	Accounts []string `json:"accounts,omitempty"`
+	Replaced string   `json:"replaced,omitempty"` // the signature that it replaces
 }
 
 // An EditRefusal is the response to a refused edit.

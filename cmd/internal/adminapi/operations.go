@@ -267,6 +267,8 @@ var (
 		Summary: "Remove an account. An account with a webhook or a dialect requires the role admin."})
 	AddSignature = defineEdit[NewSignature](Spec{Pattern: "POST /v1/signatures", ID: "addSignature",
 		Required: "signature", Summary: "Add a signature that Alibaba Cloud has approved"})
+	ReplaceSignature = defineEdit[SignatureReplacement](Spec{Pattern: "POST /v1/signatures/replace", ID: "replaceSignature",
+		Required: "signature use", Summary: "Replace a signature with an approved one. A change of a route's list requires the role admin."})
 	GetPrices = define[Empty, Prices](Spec{Pattern: "GET /v1/prices", ID: "getPrices", Role: View,
 		Summary: "Get the prices of the classes"})
 	SetPrices = defineEdit[PriceChange](Spec{Pattern: "POST /v1/prices", ID: "setPrices",

@@ -38,17 +38,18 @@ const (
 	CommandPassed   = "passed"   // the trial's version and account
 	CommandUndone   = "undone"   // the trial's version and account
 
-	CommandAccountAdd      = "account.add"             // account
-	CommandAccountRemove   = "account.remove"          // account
-	CommandAccountSet      = "account.set"             // account, keys
-	CommandPassword        = "account.password"        // account
-	CommandPasswordAgain   = "account.password.again"  // account
-	CommandPasswordFinish  = "account.password.finish" // account
-	CommandTemplateAdd     = "template.add"            // TemplateCode
-	CommandTemplateRemove  = "template.remove"         // TemplateCode
-	CommandTemplateShorten = "template.shorten"        // TemplateCode
-	CommandSignatureAdd    = "signature.add"           // SignName
-	CommandPriceSet        = "price.set"               // classes
+	CommandAccountAdd       = "account.add"             // account
+	CommandAccountRemove    = "account.remove"          // account
+	CommandAccountSet       = "account.set"             // account, keys
+	CommandPassword         = "account.password"        // account
+	CommandPasswordAgain    = "account.password.again"  // account
+	CommandPasswordFinish   = "account.password.finish" // account
+	CommandTemplateAdd      = "template.add"            // TemplateCode
+	CommandTemplateRemove   = "template.remove"         // TemplateCode
+	CommandTemplateShorten  = "template.shorten"        // TemplateCode
+	CommandSignatureAdd     = "signature.add"           // SignName
+	CommandSignatureReplace = "signature.replace"       // the former and the new SignName
+	CommandPriceSet         = "price.set"               // classes
 
 	TrialFailures   = "cause.failures"    // failures, results, their percentage, the usual percentage
 	TrialLimit      = "cause.limit"       // percentage

@@ -13,6 +13,7 @@ history.account.password.finish: ["account password {1} --finish", "停用账号
 history.template.add: ["template add {1}", "添加模板 {1}"]
 history.template.shorten: ["template shorten {1}", "修改模板 {1} 的截短设置"]
 history.template.remove: ["template remove {1}", "删除模板 {1}"]
+history.signature.replace: ["signature replace {1} {2}", "将签名【{1}】更换为【{2}】"]
 history.signature.add: ["signature add {1}", "添加签名【{1}】"]
 history.price.set: ["price set {1}", "设置单价（{1}）"]
 history.rollback: ["rollback to {1}", "恢复为第 {1} 版"]

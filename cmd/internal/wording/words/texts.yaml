@@ -90,7 +90,7 @@ texts.cure.bad_character: ["Alibaba Cloud rejects such values. Have the system l
 texts.cure.no_signature: ["The messages have no signature. Choose one for them in the account's settings.", "这些短信没有签名，请在账号的“设置”中选择默认签名。"]
 texts.cure.signature: ["A template fits, but the account lacks the signature 【{1}】.", "已有匹配的模板，但该账号还没有签名【{1}】。"]
 texts.cure.withdrawn: ["Look up the reason in Alibaba Cloud's console, and have the template approved again.", "请在阿里云控制台查看原因，并重新提交审核。"]
-texts.cure.codes_only: ["The signature 【{1}】 is for one-time codes only, so Alibaba Cloud rejects notifications and promotional messages with it. Submit it as a general signature, or have the system use another one.", "签名【{1}】仅适用于验证码，阿里云会拒绝使用它的通知和推广短信。请将其申请为通用签名，或让旧系统改用其他签名。"]
+texts.cure.codes_only: ["The signature 【{1}】 is for one-time codes only, so Alibaba Cloud rejects notifications and promotional messages with it. Submit it as a general signature, or replace it with another one.", "签名【{1}】仅适用于验证码，阿里云会拒绝使用它的通知和推广短信。请将其申请为通用签名，或更换为其他签名。"]
 texts.cure.unregistered: ["Messages with the signature 【{1}】 do not arrive at the carriers below. Have it registered in Alibaba Cloud's console. The node checks again every hour.", "带签名【{1}】的短信无法送达以下运营商的号码。请在阿里云控制台完成实名报备，节点每小时更新一次状态。"]
 texts.cure.only_abroad: ["If these messages are international, they need no other template. For mainland numbers, submit the same wording as a mainland template.", "如果这些短信发往境外，则无需其他模板；如需发往内地号码，请用相同内容申请国内模板。"]
 texts.cure.no_route: ["No route of the account takes this template with this signature to the mainland. Check the routes' templates, signatures and countries in the policy.", "该账号没有能把此模板和签名发往内地的通道。请检查策略中各通道的 templates、signatures 和 countries。"]
@@ -103,7 +103,7 @@ texts.cure.odd_symbol: ["The bridge accepts these messages, so they are not kept
 texts.futile: ["{1}.", "{1}。"]
 texts.carrier: ["{1}: {2}", "{1}：{2}"]
 texts.signature_pending: ["The signature 【{1}】 is still in review at Alibaba Cloud.", "签名【{1}】仍在阿里云审核中。"]
-texts.signature_needed: ["Alibaba Cloud has not approved the signature 【{1}】. Submit it for review first, or have the system use an approved one.", "签名【{1}】尚未通过阿里云审核。请先申请该签名，或让旧系统改用已审核的签名。"]
+texts.signature_needed: ["Alibaba Cloud has not approved the signature 【{1}】. Submit it for review first, or replace it with an approved one, without changing the system.", "签名【{1}】尚未通过阿里云审核。请先申请该签名，或更换为已审核的签名，旧系统无需改动。"]
 texts.edit_policy: ["Edit the policy", "编辑策略"]
 
 texts.client_text: ["Recipients get the approved text above, although the system sends this wording. Check that the variables correspond:", "旧系统发送的是以下措辞，但手机收到的将是上面审核通过的内容。请核对变量是否一一对应："]

@@ -187,6 +187,7 @@ func (s *Server) Routes() *http.ServeMux {
 	handleEdit(m, adminapi.SetShorten, s.setShorten)
 	handleEdit(m, adminapi.AddAccountTemplates, s.addAccountTemplates)
 	handleEdit(m, adminapi.AddSignature, s.addSignature)
+	handleEdit(m, adminapi.ReplaceSignature, s.replaceSignature)
 	handle(m, adminapi.GetPrices, s.prices)
 	handleEdit(m, adminapi.SetPrices, s.setPrices)
 

@@ -129,6 +129,10 @@ func (s *Server) addSignature(r request, req adminapi.NewSignature) (adminapi.Po
 	return s.Policies.AddSignature(r.Context(), req)
 }
 
+func (s *Server) replaceSignature(r request, req adminapi.SignatureReplacement) (adminapi.PolicyEdit, error) {
+	return s.Policies.ReplaceSignature(r.Context(), req)
+}
+
 func (s *Server) prices(r request, _ empty) (adminapi.Prices, error) {
 	return s.Policies.Prices(r.Context()), nil
 }

@@ -50,6 +50,8 @@ func (c *Console) addFormPages() {
 	c.handle("POST /templates/{code}/remove", adminapi.Operate, removeTemplate)
 	c.handle("GET /signatures/add", adminapi.Operate, newSignaturePage)
 	c.handle("POST /signatures/add", adminapi.Operate, addSignature)
+	c.handle("GET /signatures/replace", adminapi.Operate, signatureReplacementPage)
+	c.handle("POST /signatures/replace", adminapi.Operate, replaceSignature)
 	c.handle("GET /statistics/prices", adminapi.Operate, pricesPage)
 	c.handle("POST /statistics/prices", adminapi.Operate, setPrices)
 	c.handle("GET /test", adminapi.Operate, testPage)

@@ -72,6 +72,7 @@ func messagePage(r *request) error {
 		v.Verdict.Button = &link{r.t("hidden.remove", v.Template), removalURL(v.Template), true}
 		v.Verdict.Quiet = true // The new template comes first.
 	}
+	r.suggestReplacement(&v.Verdict, v.Err, v.Sign)
 	if v.KeepsTexts = r.console.cfg.Texts; live.Kept != nil {
 		v.addKept(r, live.Kept)
 	}

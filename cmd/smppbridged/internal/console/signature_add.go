@@ -6,9 +6,12 @@ import (
 	"smppbridge/cmd/internal/adminapi"
 )
 
+// A signatureForm adds or replaces a signature.
 type signatureForm struct {
 	Signature string
-	Approved  []string // the approved signatures that the policy lacks
+	Use       string // its replacement
+	InPolicy  []string
+	Approved  []string // the approved signatures that the form proposes
 	Accounts  []option
 	Fault     formFault
 }
@@ -16,16 +19,24 @@ type signatureForm struct {
 func newSignaturePage(r *request) error { return showNewSignature(r, formFault{}) }
 
 func showNewSignature(r *request, fault formFault) error {
-	names, err := adminapi.ListNames.Call(r.Context(), r, adminapi.Empty{}, nil)
+	f, err := newSignatureForm(r, fault)
 	if err != nil {
 		return err
 	}
-	f := signatureForm{Signature: r.FormValue("signature"), Fault: fault}
+	f.Approved = slices.DeleteFunc(f.Approved, func(name string) bool { return slices.Contains(f.InPolicy, name) })
+	return r.render(page{Template: "signature_add.html", Title: r.t("signature.title"), Status: fault.Status, View: f})
+}
+
+func newSignatureForm(r *request, fault formFault) (signatureForm, error) {
+	names, err := adminapi.ListNames.Call(r.Context(), r, adminapi.Empty{}, nil)
+	if err != nil {
+		return signatureForm{}, err
+	}
+	f := signatureForm{Signature: r.FormValue("signature"), Use: r.FormValue("use"), InPolicy: names["signature"], Fault: fault}
 	catalogs, _ := adminapi.GetCatalog.Call(r.Context(), r, adminapi.Empty{}, nil) // The form is usable without proposals.
 	for _, c := range catalogs.Accounts {
 		for _, s := range c.Signatures {
-			listed := slices.Contains(names["signature"], s.Name) || slices.Contains(f.Approved, s.Name)
-			if c.Kind == "" && s.State.Passed() && !listed {
+			if c.Kind == "" && s.State.Passed() && !slices.Contains(f.Approved, s.Name) {
 				f.Approved = append(f.Approved, s.Name)
 			}
 		}
@@ -33,7 +44,7 @@ func showNewSignature(r *request, fault formFault) error {
 	for _, id := range slices.Sorted(slices.Values(names["account"])) {
 		f.Accounts = append(f.Accounts, option{Value: id, Selected: slices.Contains(r.Form["account"], id)})
 	}
-	return r.render(page{Template: "signature_add.html", Title: r.t("signature.title"), Status: fault.Status, View: f})
+	return f, nil
 }
 
 func addSignature(r *request) error {

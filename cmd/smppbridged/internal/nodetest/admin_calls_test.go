@@ -103,6 +103,7 @@ var adminCalls = []adminCall{
 	{"operate", 200, `POST /v1/accounts/slow/remove {"dry_run":true}`},
 	{"operate", 200, `POST /v1/templates/SMS_100000003/shorten {"variables":{"content":true},"dry_run":true}`},
 	{"operate", 409, `POST /v1/templates/SMS_100000001/remove {"dry_run":true}`},
+	{"operate", 200, `POST /v1/signatures/replace {"signature":"速通钱包","use":"速通银行","dry_run":true}`},
 	{"operate", 200, `POST /v1/signatures {"signature":"速通银行","dry_run":true}`},
 	{"view", 200, `GET /v1/prices`},
 	{"operate", 200, `POST /v1/prices {"prices":{"otp":"0.045"},"dry_run":true}`},

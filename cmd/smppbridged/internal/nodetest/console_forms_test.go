@@ -25,7 +25,7 @@ func TestConsoleRoles(t *testing.T) {
 		}
 		const needsOperate = "needs the role “operate”"
 		for path := range strings.FieldsSeq(`/accounts/new/form /accounts/test/settings /accounts/test/password /test
-		/accounts/test/remove /templates/SMS_100000003/remove /signatures/add /statistics/prices
+		/accounts/test/remove /templates/SMS_100000003/remove /signatures/add /signatures/replace /statistics/prices
 		/templates/SMS_100000002/add /templates/SMS_100000003/resend /policy/edit /audit`) {
 			viewer.browse(403, path).shows(needsOperate)
 			viewer.browse(403, path, "", "").shows(needsOperate)

@@ -19,13 +19,9 @@ func (s *Service) AddSignature(ctx context.Context, req adminapi.NewSignature) (
 	if len(req.Accounts) > maxTemplateAccounts {
 		return adminapi.PolicyEdit{}, Refuse(http.StatusBadRequest, "accounts", "many_accounts", strconv.Itoa(maxTemplateAccounts))
 	}
-	name := strings.Trim(req.Signature, "【】 \t\u3000")
-	isApproved := func() bool {
-		state, _ := s.signatureApproval(name)
-		return state.Passed()
-	}
-	if !slices.Contains(policytext.Parse(s.Store.Policy().Doc).Signatures, name) {
-		if err := s.askProvider(ctx, name, isApproved); err != nil {
+	name := bareSignature(req.Signature)
+	if !s.hasSignature(name) {
+		if err := s.askForSignature(ctx, name); err != nil {
 			return adminapi.PolicyEdit{}, err
 		}
 	}
@@ -34,6 +30,20 @@ func (s *Service) AddSignature(ctx context.Context, req adminapi.NewSignature) (
 		d.answer.Name = name
 		d.answer.Accounts, err = s.allowSignature(d, name, req.Accounts)
 		return err
+	})
+}
+
+func bareSignature(typed string) string { return strings.Trim(typed, "【】 \t\u3000") }
+
+func (s *Service) hasSignature(name string) bool {
+	return slices.Contains(policytext.Parse(s.Store.Policy().Doc).Signatures, name)
+}
+
+// askForSignature fetches the catalogs, unless the signature is known to be approved.
+func (s *Service) askForSignature(ctx context.Context, name string) error {
+	return s.askProvider(ctx, name, func() bool {
+		state, _ := s.signatureApproval(name)
+		return state.Passed()
 	})
 }
 
@@ -53,7 +63,7 @@ func (s *Service) allowSignature(d *draft, name string, accounts []string) (user
 	}
 	for i := range d.old.Accounts {
 		switch a := &d.old.Accounts[i]; {
-		case len(a.Signatures) == 0 || slices.Contains(a.Signatures, name):
+		case allows(a.Signatures, name):
 			users = append(users, a.SystemID)
 		case slices.Contains(accounts, a.SystemID):
 			users = append(users, a.SystemID)
@@ -81,12 +91,23 @@ func (s *Service) signatureApproval(name string) (state provider.AuditState, clo
 	return state, cloudAccounts
 }
 
-func (d *draft) addSignature(name string, state provider.AuditState, cloudAccounts []string) error {
+// checkApproved refuses the signature in a field of a request, unless its state is an approval.
+func checkApproved(field, name string, state provider.AuditState) error {
 	switch {
 	case state == "":
-		return Refuse(http.StatusNotFound, "signature", "no_signature", shorten(name))
+		return Refuse(http.StatusNotFound, field, "no_signature", shorten(name))
 	case !state.Passed():
-		return Refuse(http.StatusConflict, "signature", "template_"+string(state), name)
+		return Refuse(http.StatusConflict, field, "template_"+string(state), name)
+	}
+	return nil
+}
+
+func (d *draft) addSignature(name string, state provider.AuditState, cloudAccounts []string) error {
+	if use, isFormer := d.old.SignatureReplacements()[name]; isFormer {
+		return Refuse(http.StatusConflict, "signature", "former_signature", name, use)
+	}
+	if err := checkApproved("signature", name, state); err != nil {
+		return err
 	}
 	d.keep(policytext.Append(d.text, policytext.Path{"signatures"}, policytext.Quote(name)))
 	var able []configs.Route

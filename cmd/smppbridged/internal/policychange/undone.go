@@ -32,7 +32,7 @@ func isEdit(p store.Policy) bool {
 	case adminapi.CommandAccountAdd, adminapi.CommandAccountRemove, adminapi.CommandAccountSet,
 		adminapi.CommandPassword, adminapi.CommandPasswordAgain, adminapi.CommandPasswordFinish,
 		adminapi.CommandTemplateAdd, adminapi.CommandTemplateRemove, adminapi.CommandTemplateShorten,
-		adminapi.CommandSignatureAdd, adminapi.CommandPriceSet:
+		adminapi.CommandSignatureAdd, adminapi.CommandSignatureReplace, adminapi.CommandPriceSet:
 		return true
 	}
 	return false

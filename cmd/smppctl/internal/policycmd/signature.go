@@ -33,7 +33,7 @@ If the signature must be added to a route's list too, the command needs the role
 	}
 	f.Add(add)
 	add.Flags().StringArrayVar(&accounts, "account", nil, "an `account` that may use the signature; can be repeated")
-	cmd := &cobra.Command{Use: "signature", Short: "Add an approved signature"}
-	cmd.AddCommand(add)
+	cmd := &cobra.Command{Use: "signature", Short: "Add or replace a signature"}
+	cmd.AddCommand(add, newSignatureReplace())
 	return cmd
 }

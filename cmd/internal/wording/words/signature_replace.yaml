@@ -1,0 +1,33 @@
+# The replacement of a signature, in the console and in smppctl.
+replace.label: ["Replace a signature…", "更换签名…"]
+replace.title: ["Replace a signature", "更换签名"]
+replace.hint: ["Clients keep submitting the old signature, and recipients see the new one.", "业务系统无需改动，照常提交旧签名，手机上显示新签名。"]
+replace.former: ["Old signature", "旧签名"]
+replace.former_hint: ["The name that clients submit. It need not be in the policy.", "业务系统提交的签名，可以不在策略中。"]
+replace.use: ["New signature", "新签名"]
+replace.approved: ["Approved at Alibaba Cloud: ", "已通过阿里云审核："]
+replace.accounts: ["Other accounts that may use the new signature", "允许其他账号使用新签名"]
+replace.accounts_hint: ["Select an account only if it has its own list of signatures, and the old one is not in it.", "仅当账号限定了可用签名，且其中没有旧签名时，才需要勾选。"]
+replace.preview: ["Preview", "预览"]
+replace.question: ["Replace 【{1}】 with 【{2}】?", "将【{1}】更换为【{2}】？"]
+replace.effects: ["Queued messages get the new signature too. Duplicate detection (dedupe) and the limits per phone number start afresh.", "排队中的短信也将使用新签名。去重（dedupe）和单个号码的频率限制将重新计数。"]
+replace.users: ["Accounts that may use the new signature: {1}.", "可使用新签名的账号：{1}。"]
+replace.button: ["Replace the signature", "确认更换"]
+replace.heading: ["【{1}】 is replaced with 【{2}】", "已将【{1}】更换为【{2}】"]
+replace.done: ["【{1}】 is replaced with 【{2}】.", "已将【{1}】更换为【{2}】。"]
+
+# Warnings.
+replace.forwards: ["The route {1} stays unchanged: it forwards the client's text, including 【{2}】.", "通道 {1} 保持不变：它原样转发业务系统的内容，其中的【{2}】不会更换。"]
+replace.forwards_abroad: ["The route {1} stays unchanged for international numbers: it forwards the client's text, including 【{2}】.", "通道 {1} 的国际短信保持不变：它原样转发业务系统的内容，其中的【{2}】不会更换。"]
+replace.own_signature: ["The route {1} stays unchanged for templates that have their own signature at its provider: {2}.", "以下模板为该服务商单独指定了签名，在通道 {1} 上保持不变：{2}。"]
+replace.no_route: ["No route allows 【{1}】, so its messages will fail. Add it to a route's signatures in the policy.", "没有通道允许使用【{1}】，相关短信将发送失败。请在策略中将其加入通道的 signatures。"]
+replace.missing: ["The provider of the route {1} has not approved 【{2}】, so that route cannot send these messages.", "通道 {1} 的服务商尚未审核通过【{2}】，该通道无法发送这些短信。"]
+replace.no_catalog: ["The signatures of the route {1} are unknown. Check that its provider has approved 【{2}】.", "无法获知通道 {1} 的签名列表，请确认其服务商已审核通过【{2}】。"]
+replace.codes_only: ["【{2}】 is for one-time codes only in the cloud account {1}, so notifications and promotional messages will be rejected.", "【{2}】在云账号 {1} 中仅适用于验证码，通知和推广短信将被拒绝。"]
+replace.unregistered: ["【{2}】 is not registered at {3} (cloud account {1}). Messages to those subscribers will fail until it is.", "【{2}】尚未在{3}完成实名报备（云账号 {1}）。报备完成前，发给其用户的短信会失败。"]
+replace.unconfirmed: ["It is unknown whether 【{2}】 is registered at {3} (cloud account {1}). Check it in Alibaba Cloud's console.", "无法确认【{2}】是否已在{3}完成实名报备（云账号 {1}），请到阿里云控制台核实。"]
+replace.refused_accounts: ["These accounts may not use 【{2}】, so their messages with 【{1}】 are refused: {3}. To allow it, specify them for the replacement.", "以下账号无权使用【{2}】，其带有【{1}】的短信会被拒绝：{3}。如需允许，请在更换时指定这些账号。"]
+
+# Refusals.
+edit.two_signatures: ["Specify two different signatures: the old one and the new one.", "请填写旧签名和新签名，且两者不能相同。"]
+edit.former_signature: ["【{1}】 was replaced with 【{2}】. To use it again, replace 【{2}】 with it, or remove it from former_signatures in the policy.", "【{1}】已更换为【{2}】。如需恢复使用，请将【{2}】更换回该签名，或在策略的 former_signatures 中删除它。"]

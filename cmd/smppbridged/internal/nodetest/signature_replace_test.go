@@ -1,0 +1,142 @@
+package nodetest
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"smppbridge/bridge/aliyun/aliyunsim"
+	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/policytext"
+	"smppbridge/smpp"
+)
+
+// The simulator has approved both signatures.
+const oldSign, newSign = "阿里云测试", "速通银行"
+
+func replacing(former, use string) string {
+	return fmt.Sprintf(`POST /v1/signatures/replace {"signature":%q,"use":%q}`, former, use)
+}
+
+func withSignTLV(name string) func(*smpp.SubmitSM) {
+	return func(m *smpp.SubmitSM) { m.TLVs = m.TLVs.With(0x1402, name) }
+}
+
+func TestReplacedSignatureReachesEveryMessage(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		s, app := startFailing(t, 1)
+		root := rootOf(s)
+		root.expect(200, `POST /v1/accounts/shop/settings {"settings":{"vendor_tlvs":"true"}}`)
+		app.send(plainSMSWith(`"sign":"`+oldSign+`"`)).is(200, 0)
+		wantSMS(s, 0)
+		esme := s.Bind("shop", smpp.Transmitter)
+		submitEachKind := func() {
+			esme.MustSubmit(keptPhone(1), "您好")
+			esme.MustSubmit(keptPhone(2), "【"+oldSign+"】您好")
+			esme.MustSubmit(keptPhone(3), "您好", withSignTLV(oldSign))
+			submitLong(esme, keptPhone(4), "您好，再见["+oldSign+"]")
+		}
+		root.expect(200, `POST /v1/brakes {"kind":"template","name":"SMS_100000003"}`)
+		submitEachKind()
+
+		root.expect(200, replacing(oldSign, newSign))
+		userAt(t, s.HTTPAddr.String()).browse(303, "/resume", "kind", "template", "name", "SMS_100000003")
+		submitEachKind()
+		Want(t, "resent messages", resendFailed(s), 1)
+		wantSMS(s, 9)
+		for _, sms := range s.Sim.Ledger() {
+			Want(t, "signature to "+sms.Phone, sms.Sign, newSign)
+			wantTexts(t, fmt.Sprint(sms.Params), "!"+oldSign)
+		}
+	})
+}
+
+func TestResendKnowsARepeatUnderAFormerSignature(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		s, app := startFailing(t, 1)
+		app.send(plainSMSWith(`"sign":"`+newSign+`"`)).is(200, 0)
+		wantSMS(s, 0)
+		rootOf(s).expect(200, replacing(newSign, oldSign))
+		app.send(plainSMSWith(`"sign":"`+newSign+`"`)).is(200, 0)
+		wantSMS(s, 1)
+		rootOf(s).expect(200, replacing(oldSign, newSign))
+		Want(t, "resent messages", resendFailed(s), 0)
+	})
+}
+
+func TestKeptTextsFollowAReplacedSignature(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		s := StartSystem(t)
+		c := userAt(t, s.HTTPAddr.String())
+		c.expect(200, `POST /v1/accounts/otp/settings {"settings":{"vendor_tlvs":"true","keep_unmatched":"true"}}`)
+		esme := s.Bind("otp", smpp.Transmitter)
+		submit := func(i int) { esme.MustSubmit(keptPhone(i), shippedText(i), withSignTLV(oldSign)) }
+		for i := range 3 {
+			submit(i)
+		}
+		addShippedTemplate(c)
+
+		// The client resubmits one text before the replacement, and one after it.
+		submit(0)
+		wait(t, t.Context(), time.Minute)
+		c.browse(200, "/accounts/otp/kept").shows(`data-unsent="2"`)
+		c.expect(200, replacing(oldSign, newSign))
+		submit(1)
+		c.browse(200, "/accounts/otp/kept").submit(200, "Send 1")
+		wantSMS(s, 3)
+		Want(t, "signature", s.Sim.Ledger()[2].Sign, newSign)
+	})
+}
+
+func TestReplacementsEditThePolicy(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		s := StartSystem(t)
+		c := userAt(t, s.HTTPAddr.String())
+		onlyOld := strings.NewReplacer(", "+newSign+"]", "]",
+			"system_id: otp,", "system_id: otp, signatures: ["+oldSign+"],",
+			"plain: true", "plain: true, signatures: ["+oldSign+"]")
+		postPolicy(s, adminapi.PolicyRequest{Document: onlyOld.Replace(string(s.Opts.Policy))}, 200)
+		wantPolicy := func(want string) {
+			t.Helper()
+			p := policytext.Parse(s.Store.Policy().Doc)
+			got := fmt.Sprint(p.Signatures, p.Routes[0].Signatures, p.Accounts[1].Signatures, p.FormerSignatures)
+			Want(t, "signatures of the policy, route and account", strings.NewReplacer(oldSign, "A", newSign, "B").Replace(got), want)
+		}
+		c.expect(400, replacing(oldSign, "【"+oldSign+"】"), replacing("", newSign), replacing("a\nb", newSign))
+		c.expect(404, replacing(oldSign, "别家"))
+
+		c.expect(200, replacing("no: #1", oldSign))
+		preview := c.browse(200, "/signatures/replace", "signature", oldSign, "use", newSign)
+		wantPolicy("[A] [A] [A] [{no: #1 A}]")
+		preview.submit(200, "Replace the signature").shows("is replaced with")
+		preview.submit(409, "Replace the signature")
+		wantPolicy("[B] [B] [B] [{no: #1 B} {A B}]")
+		Want(t, "cause", c.expect(409, `POST /v1/signatures {"signature":"`+oldSign+`"}`).field("cause"), "former_signature")
+		c.browse(200, "/policy").shows("signature replace " + oldSign + " " + newSign)
+
+		c.expect(200, replacing(newSign, oldSign))
+		wantPolicy("[A] [A] [A] [{no: #1 A} {B A}]")
+		wantTexts(t, c.expect(200, replacing("no: #1", newSign)).body, "are refused: otp")
+		wantPolicy("[A B] [A B] [A] [{no: #1 B}]")
+		c.browse(200, "/signatures/replace", "signature", "no: #1", "use", newSign, "account", "otp").submit(200, "Replace the signature")
+		wantPolicy("[A B] [A B] [A B] [{no: #1 B}]")
+
+		inReview := aliyunsim.Audit{Account: aliyunsim.DevConfig().Accounts[0].Name, Sign: newSign, Status: aliyunsim.StatusInit}
+		Want(t, "error", s.Sim.SetAudit(inReview), nil)
+		c.expect(404, replacing(oldSign, "别家")) // This fetches the catalog.
+		Want(t, "cause", c.expect(409, replacing(oldSign, newSign)).field("cause"), "template_pending")
+	})
+}
+
+func TestUnregisteredSignatureLeadsToItsReplacement(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		s := StartSystem(t)
+		s.fault(aliyunsim.Fault{Kind: aliyunsim.FaultReportFail, Code: "PORT_NOT_REGISTERED"})
+		esme := s.Bind("test", smpp.Transceiver)
+		id := esme.MustSubmit(Phone, "您好")
+		Want(t, "err", esme.Receipt(id).Err, "111")
+		s.importAll()
+		userAt(t, s.HTTPAddr.String()).browse(200, "/messages/"+id).shows("/signatures/replace?signature=%E9")
+	})
+}
