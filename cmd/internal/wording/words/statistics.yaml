@@ -44,6 +44,6 @@ statistics.unpriced_unknown: ["It is unknown whether all messages have a price: 
 doctor.unpriced: ["these classes have templates but no price, so bills and budgets do not count their messages: {1}", "以下类别已有模板但没有单价，账单和预算不会计入其短信：{1}"]
 doctor.set_prices: ["Run: smppctl price set CLASS=PRICE", "请运行：smppctl price set 类别=单价"]
 doctor.no_prices: ["these classes have messages but no price: {1}; for bills and budgets, run smppctl price set", "以下类别已发送短信但没有单价：{1}；如需账单和预算，请运行 smppctl price set"]
-statistics.kept: ["This page counts kept messages as failed, even if a copy was delivered. Kept messages: {1}.", "本页将暂存的短信计为失败，补发成功的也不例外，共 {1} 条。"]
+statistics.no_template: ["An accepted message without a template counts as failed, even after its copy is delivered.", "已受理但没有模板的短信计为失败，补发成功的也不例外。"]
 statistics.open: ["The cost can still change. Messages without a result: {1}.", "还有 {1} 条短信未完成，费用仍可能变化。"]
 statistics.terms: ["The cost uses the prices in the policy. It leaves out the free segments: those that failed and that the provider does not charge. The delivered share leaves out open and cancelled messages.", "费用按策略中的单价计算，不含不计费条数（发送失败且服务商不收费的部分）。送达率不含未完成和已撤销的短信。"]

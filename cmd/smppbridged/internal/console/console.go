@@ -41,8 +41,6 @@ type Config struct {
 	Now     func() time.Time
 	// Currency returns the currency of the policy in use. It may be nil.
 	Currency func() string
-	// KeepingAccounts returns the accounts with keep_unmatched. It may be nil.
-	KeepingAccounts func() []string
 }
 
 // A Console serves the web interface of one node.

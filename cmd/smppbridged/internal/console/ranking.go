@@ -54,13 +54,6 @@ func (k *ranking) rank(r *request, kind string, period journal.Filter, problems 
 			row.Sums = g.Sums
 		}
 	}
-	if kind == adminapi.KindAccount && counts.Total.Failed > 0 {
-		for _, g := range r.keptCounts(everyMinute, period) {
-			if row := byName[g.Key[kind]]; row != nil {
-				row.addKept(g.Failed)
-			}
-		}
-	}
 	for _, p := range problems {
 		if row := byName[p.Object]; row != nil && p.Kind == kind {
 			row.Status = cmp.Or(row.Status, "problems."+p.Severity)

@@ -20,18 +20,19 @@ const maxStatisticsRows = 500 // The CSV file has all rows.
 var groupings = []string{"account", "template", "sign", "class", "route", "carrier", "day", "month"}
 
 type statisticsView struct {
-	Period    period
-	By        string
-	Groupings []choice
-	Chips     []filterChip
-	Rows      []statisticsRow
-	More      int
-	Total     statisticsRow
-	Notes     []string
-	ExportURL string
-	Currency  wording.Currency
-	Unpriced  string // names the classes whose messages have no price
-	Prices    link
+	Period     period
+	By         string
+	Groupings  []choice
+	Chips      []filterChip
+	Rows       []statisticsRow
+	More       int
+	Total      statisticsRow
+	NoTemplate string // see noTemplateNotes
+	Notes      []string
+	ExportURL  string
+	Currency   wording.Currency
+	Unpriced   string // names the classes whose messages have no price
+	Prices     link
 }
 
 type statisticsRow struct {
@@ -82,9 +83,6 @@ func statisticsPage(r *request) error {
 	if err != nil {
 		return err
 	}
-	if counts.Total.Failed > 0 {
-		v.noteKept(r, f)
-	}
 	query := r.URL.Query()
 	v.Currency = r.currency()
 	for _, by := range groupings {
@@ -105,20 +103,10 @@ func statisticsPage(r *request) error {
 		v.Rows = append(v.Rows, v.row(r, f, g))
 	}
 	v.Total = statisticsRow{tally: tally{Filter: f, Sums: counts.Total}, Name: r.t("statistics.total"), Currency: v.Currency}
+	v.NoTemplate = strings.Join(r.noTemplateNotes(v.Total.tally), " · ")
 	v.Prices = r.linkTo("/statistics/prices", "prices.label")
 	v.ExportURL = "/statistics/export.csv?" + query.Encode()
 	return r.render(page{Template: "statistics.html", Title: r.t("nav.statistics"), View: v})
-}
-
-// noteKept explains why the share is lower than that of the overview.
-func (v *statisticsView) noteKept(r *request, f journal.Filter) {
-	var kept int64
-	for _, g := range r.keptCounts(everyMinute, f) {
-		kept += g.Failed
-	}
-	if kept > 0 {
-		v.Notes = append(v.Notes, r.t("statistics.kept", kept))
-	}
 }
 
 // row links an account to its templates, and a template to its accounts.

@@ -20,7 +20,7 @@ const (
 )
 
 // messageStates are the states that add up to the accepted messages.
-var messageStates = []string{journal.StateDelivered, journal.StateFailed, stateKept, journal.StateUnknown, journal.StateCancelled, journal.StateOpen}
+var messageStates = []string{journal.StateDelivered, journal.StateFailed, journal.StateUnknown, journal.StateCancelled, journal.StateOpen}
 
 // The traffic type summarizes the messages of a period. The HTML template "traffic" shows its
 // figures and chart. The template "reasons" shows why messages failed or were refused.
@@ -35,6 +35,7 @@ type traffic struct {
 	Figures     []figure // the accepted messages, the states that they add up from, and the refusals
 	Chart       barChart
 	Reasons     []reasonRow // the most frequent first, but harmless refusals last
+	noTemplate  []string    // notes below the failed messages
 
 	// A refusal has no template, so the traffic of a template has no refusals.
 	HasRefusals  bool
@@ -136,16 +137,12 @@ func (r *request) traffic(p period, f journal.Filter) traffic {
 		addStates(&barOf(g).Sums, g.Sums)
 		failed[g.Key["err"]] += g.Failed
 	}
-	if failed[keptErr] > 0 {
-		for _, g := range r.keptCounts(everyMinute, f, x.column) {
-			barOf(g).addKept(g.Failed)
-			t.addKept(g.Failed)
-		}
-		failed[keptErr] -= t.Kept
+	if failed[errNoTemplate] > 0 {
+		t.noTemplate = r.noTemplateNotes(t.tally)
 	}
 	t.Figures = r.trafficFigures(t, x, bars)
 	for code, n := range failed {
-		if n <= 0 {
+		if n == 0 {
 			continue
 		}
 		own := tally{Filter: f, Sums: journal.Sums{Failed: n}}
@@ -154,9 +151,6 @@ func (r *request) traffic(p period, f journal.Filter) traffic {
 			Text: r.words.ErrText(code), Err: code, Outcome: r.t("traffic.failed"), Lost: true, count: n,
 			Number: own.Count(journal.StateFailed), Usual: t.Usual.mean(t.Usual.failedByErr[code]),
 		})
-	}
-	if t.Kept > 0 {
-		t.Reasons = append(t.Reasons, r.keptReason(t))
 	}
 	t.HasRefusals = f.Template == ""
 	if t.HasRefusals {
@@ -215,15 +209,13 @@ func (r *request) trafficFigures(t traffic, x scale, bars []tally) []figure {
 			if t.Usual.Results() > 0 {
 				f.note(r.t("traffic.usual_is", t.Usual.mean(t.Usual.countOf(name))), "")
 			}
+			for _, text := range t.noTemplate {
+				f.note(text, "")
+			}
 		case journal.StateOpen:
 			if i := slices.IndexFunc(bars, func(bar tally) bool { return bar.Accepted > bar.Ended }); i >= 0 {
 				f.note(r.t("traffic.oldest", wording.FormatTime(t.Filter.Since.Add(time.Duration(i)*x.step), x.label)), "")
 			}
-		case stateKept:
-			if t.Kept == 0 {
-				continue
-			}
-			f.note(r.t("traffic.kept.note"), "")
 		default:
 			if t.countOf(name) == 0 {
 				continue
@@ -297,13 +289,7 @@ func (r *request) usual(f journal.Filter) usualTraffic {
 		for _, g := range counts.Groups {
 			u.failedByErr[g.Key["err"]] += g.Failed
 		}
-		if slices.ContainsFunc(counts.Groups, func(g journal.Group) bool { return g.Key["err"] == keptErr }) {
-			for _, g := range r.keptCounts(usualEvery, f) {
-				u.addKept(g.Failed)
-			}
-		}
 	}
-	u.failedByErr[keptErr] -= u.Kept
 	return u
 }
 
@@ -319,7 +305,6 @@ func (u usualTraffic) mean(sum int64) string {
 type tally struct {
 	Filter journal.Filter
 	journal.Sums
-	Kept int64 // is a part of Sums.Failed, but is shown beside the other failures
 }
 
 // A linkedNumber is a number that links to a list of messages. The HTML template "linked"
@@ -328,24 +313,23 @@ type linkedNumber struct{ Text, URL string }
 
 // Count returns the number of messages in a state. The empty state means all messages.
 func (t tally) Count(state string) linkedNumber {
-	n := t.countOf(state)
-	switch {
-	case n == 0:
-		return linkedNumber{Text: "0"}
-	case state == journal.StateFailed && t.Kept > 0: // No list leaves out the kept texts.
-		return linkedNumber{wording.FormatNumber(n), "#reasons"}
-	}
-	return linkedNumber{wording.FormatNumber(n), t.listOf(state)}
+	return linkedNumber{wording.FormatNumber(t.countOf(state)), t.listOf(state)}
 }
 
 func (t tally) countOf(state string) int64 {
 	switch state {
-	case stateKept:
-		return t.Kept
+	case journal.StateDelivered:
+		return t.Delivered
 	case journal.StateFailed:
-		return t.Failed - t.Kept
+		return t.Failed
+	case journal.StateUnknown:
+		return t.Unknown
+	case journal.StateCancelled:
+		return t.Cancelled
+	case journal.StateOpen:
+		return t.Accepted - t.Ended
 	}
-	return countInState(t.Sums, state)
+	return t.Accepted
 }
 
 // listOf returns the URL of the messages in a state, or "" if there are none.
@@ -355,19 +339,13 @@ func (t tally) listOf(state string) string {
 	}
 	f := t.Filter
 	f.State = state
-	if state == stateKept {
-		f.State = journal.StateFailed
-		f.Err = keptErr
-	}
 	return messagesURL(f)
 }
 
-// Share returns the percentage of delivered messages. It leaves out kept texts, because their copies
-// count. It links to the failed or unknown messages, if there are any.
+// Share returns the percentage of delivered messages. It links to the failed or unknown messages, if
+// there are any.
 func (t tally) Share() linkedNumber {
-	tried := t.Sums
-	tried.Ended -= t.Kept
-	return linkedNumber{deliveredShare(tried),
+	return linkedNumber{deliveredShare(t.Sums),
 		cmp.Or(t.listOf(journal.StateFailed), t.listOf(journal.StateUnknown), t.listOf(journal.StateDelivered))}
 }
 
@@ -378,22 +356,6 @@ func deliveredShare(s journal.Sums) string {
 		return "–"
 	}
 	return formatPercent(float64(1000*s.Delivered/s.Results()) / 10)
-}
-
-func countInState(s journal.Sums, state string) int64 {
-	switch state {
-	case journal.StateDelivered:
-		return s.Delivered
-	case journal.StateFailed:
-		return s.Failed
-	case journal.StateUnknown:
-		return s.Unknown
-	case journal.StateCancelled:
-		return s.Cancelled
-	case journal.StateOpen:
-		return s.Accepted - s.Ended
-	}
-	return s.Accepted
 }
 
 // addStates adds the message counts of s to sum. It ignores segments, cost and delivery time.

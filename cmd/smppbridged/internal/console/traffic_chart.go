@@ -28,7 +28,6 @@ const (
 // stateFills has the CSS class that fills the bars of each state.
 var stateFills = map[string]string{
 	journal.StateDelivered: "f-d", journal.StateFailed: "f-f", journal.StateUnknown: "f-u", journal.StateCancelled: "f-c", journal.StateOpen: "f-o",
-	stateKept: "f-k",
 }
 
 // A barChart has one stacked bar for each minute, hour or day. Refusals hang below its axis.
@@ -66,7 +65,7 @@ type barTable struct {
 
 // MessageColumns returns how many columns count messages.
 func (t barTable) MessageColumns() int64 {
-	return 4 + min(t.Kept, 1) + min(t.Unknown, 1) + min(t.Cancelled, 1)
+	return 4 + min(t.Unknown, 1) + min(t.Cancelled, 1)
 }
 
 func (r *request) newBarChart(t traffic, x scale, bars []tally) (c barChart) {
@@ -104,7 +103,6 @@ func (r *request) newBarChart(t traffic, x scale, bars []tally) (c barChart) {
 		}
 		row := &c.Rows[len(c.Rows)-1]
 		addStates(&row.Sums, bar.Sums)
-		row.addKept(bar.Kept)
 		highest = max(highest, bar.Accepted)
 		deepest = max(deepest, refused[i].All())
 		if overlapsGap(t.Missing, at(i), end(i+1)) {
@@ -167,7 +165,7 @@ func axisTop(n int64) int64 {
 // where the bars are easiest to compare.
 func stackBars(bars []tally, top int64) (layers []barLayer) {
 	edges := make([]float64, len(bars))
-	for _, name := range []string{journal.StateFailed, stateKept, journal.StateUnknown, journal.StateDelivered, journal.StateCancelled, journal.StateOpen} {
+	for _, name := range []string{journal.StateFailed, journal.StateUnknown, journal.StateDelivered, journal.StateCancelled, journal.StateOpen} {
 		count := func(bar int) int64 { return bars[bar].countOf(name) }
 		layers = append(layers, barLayer{stateFills[name], layerPath(edges, count, -barChartHeight/float64(top))})
 	}

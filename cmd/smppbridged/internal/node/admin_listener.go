@@ -17,7 +17,6 @@ import (
 	"smppbridge/cmd/smppbridged/internal/admin"
 	"smppbridge/cmd/smppbridged/internal/console"
 	"smppbridge/cmd/smppbridged/internal/httpserver"
-	"smppbridge/configs"
 	"smppbridge/configs/certs"
 	"smppbridge/smpp"
 )
@@ -41,8 +40,7 @@ func (n *Node) startAdmin(context.Context) error {
 	pages, err := console.New(console.Config{
 		API: access.Authorize(mux, mux), Guard: a.guard, OIDC: cfg.OIDC.Issuer != "", Texts: n.opts.Journal.Texts,
 		Node: n.opts.NodeID, Version: buildinfo.Version(), Log: n.log, Now: time.Now,
-		Currency:        func() string { return a.api.Policy().Currency },
-		KeepingAccounts: func() []string { return keepingAccounts(a.api.Policy()) },
+		Currency: func() string { return a.api.Policy().Currency },
 	})
 	if err != nil {
 		return err
@@ -162,16 +160,4 @@ func (n *Node) serveHTTP(name, listen string, srv *http.Server, others ...*http.
 		return err
 	})
 	return l.Addr(), nil
-}
-
-func keepingAccounts(p *configs.Policy) (names []string) {
-	if p == nil {
-		return nil
-	}
-	for i := range p.Accounts {
-		if p.Accounts[i].KeepUnmatched {
-			names = append(names, p.Accounts[i].SystemID)
-		}
-	}
-	return names
 }

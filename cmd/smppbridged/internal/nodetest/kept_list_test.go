@@ -113,39 +113,53 @@ func TestKeptTextsAreOneLineOfTheOverview(t *testing.T) {
 	})
 }
 
-func TestKeptTextsHaveTheirOwnFigure(t *testing.T) {
+func TestPagesAgreeOnTheDeliveryRate(t *testing.T) {
 	InFakeTime(t, func(t *testing.T) {
 		s := StartSystem(t)
 		s.keepUnmatched()
 		c, esme := userAt(t, s.HTTPAddr.String()), s.Bind("otp", smpp.Transmitter)
 		figure := regexp.MustCompile(`data-figure="(\w+)".*?</dt><dd[^>]*>(?:<a [^>]*>)?(\d+)`)
-		wantFigures := func(page, want, rate string) {
+		wantFigures := func(account, want string, notes ...string) {
 			t.Helper()
 			time.Sleep(15 * time.Second)
 			s.importAll()
+			page := "/"
+			if account != "" {
+				page = "/accounts/" + account
+			}
 			shown := c.browse(200, page)
 			var got []string
 			for _, match := range figure.FindAllStringSubmatch(shown.html, -1) {
 				got = append(got, match[1]+"="+match[2])
 			}
 			Want(t, "figures of "+page, strings.Join(got, " "), want+" open=0 refused=0")
-			shown.shows("delivery rate "+rate, "!50.0%")
+			shown.shows(notes...)
+			c.browse(200, "/statistics?account="+account).shows(notes...)
 		}
 		esme.MustSubmit(keptPhone(0), shippedText(0))
 		submitLong(esme, keptPhone(1), shippedText(1))
-		time.Sleep(15 * time.Second)
+		wantFigures("", "accepted=2 delivered=0 failed=2", "No template: 2", "!without these")
 		addShippedTemplate(c).submit(200, "Send 2")
-		wantFigures("/", "accepted=4 delivered=2 failed=0 kept=2", "100.0%")
-		wantFigures("/accounts/otp", "accepted=4 delivered=2 failed=0 kept=2", "100.0%")
-		c.browse(200, "/statistics").shows("50.0%", "Kept messages: 2.")
+		wantFigures("", "accepted=4 delivered=2 failed=2", "50.0%", "No template: 2", "100.0% delivered without these")
+		c.browse(200, "/accounts").shows("50.0%", "!100.0%")
 
-		// These failures also have err 031: one of an account without the key, and three that the provider refuses.
-		submitLong(s.Bind("narrow", smpp.Transmitter), keptPhone(2), "没有模板，"+strings.Repeat("长", 40))
+		// These failures also have err 031: one that is not kept, and four that the provider rejects.
+		const setKey = `POST /v1/accounts/otp/settings {"settings":{"keep_unmatched":"%t"}}`
+		c.expect(200, fmt.Sprintf(setKey, false))
+		submitLong(esme, keptPhone(2), "没有模板，"+strings.Repeat("长", 40))
 		s.fault(aliyunsim.Fault{Kind: aliyunsim.FaultBusiness, Code: "isv.SMS_TEMPLATE_ILLEGAL"})
 		for i := range 3 {
 			esme.MustSubmit(keptPhone(3+i), shippedText(3+i))
 		}
-		wantFigures("/", "accepted=8 delivered=2 failed=4 kept=2", "33.3%")
+		s.Bind("test", smpp.Transmitter).MustSubmit(keptPhone(6), "hello")
+		wantFigures("test", "accepted=1 delivered=0 failed=1", "!No template:")
+
+		// Today's policy does not change the past.
+		for _, keeps := range []bool{true, false} {
+			c.expect(200, fmt.Sprintf(setKey, keeps))
+			wantFigures("", "accepted=9 delivered=2 failed=7", "22.2%", "No template: 3", "33.3% delivered without these")
+			wantFigures("otp", "accepted=8 delivered=2 failed=6", "25.0%", "No template: 3", "40.0% delivered without these")
+		}
 	})
 }
 
