@@ -137,6 +137,7 @@ type Bridge struct {
 	dead       *deadnumbers.Recorder
 	streaks    *streak.Counts
 	handset    *handset.Times
+	results    *resultMetrics
 	operations *operations
 	waits      *waitExplainer
 }
@@ -153,11 +154,12 @@ func New(cfg Config) (*Bridge, error) {
 	b.policy = policy.NewCurrent(b.state, policyHooks(b), cfg.Registerer)
 	b.streaks = streak.In(cfg.Registerer, b.state)
 	monitor.Queried = b.streaks.Queried
+	b.results = newResultMetrics(b.policy, b.streaks, cfg.Registerer)
 	keptTexts := keptlist.New(b.state, b.policy, cfg.Retention)
 	if cfg.Registerer != nil {
 		cfg.Registerer.MustRegister(catalog.NewGauges(b.catalogs, b.policy), newPauseGauges(b), newOverdueGauge(b.state, b.policy))
 		cfg.Registerer.MustRegister(newAccountGauges(b.state, b.policy), keptTexts)
-		store.ObserveFinals(cfg.Store, cfg.NodeID, newResultMetrics(b.policy, b.streaks, cfg.Registerer).count)
+		store.ObserveFinals(cfg.Store, cfg.NodeID, b.results.count)
 	}
 	b.sessions = session.NewRegistry(b.state, b.policy, cfg.Session, cfg.Registerer)
 	b.acceptor = accept.NewAcceptor(accept.Options{Node: b.state, Policy: b.policy, Sessions: b.sessions, StatusOf: cfg.StatusOf,
@@ -215,6 +217,7 @@ func (b *Bridge) usePolicy(p *policy.Policy) {
 	b.acceptor.UsePolicy(p)
 	b.dispatcher.UsePolicy(p)
 	b.sessions.UsePolicy(p)
+	b.results.usePolicy(p)
 	b.quality.PolicyChanged()
 	b.dead.UsePolicy(p.Doc)
 	b.handset.UsePolicy(p.Doc)

@@ -1,11 +1,14 @@
 package bridge
 
 import (
+	"cmp"
+	"slices"
 	"strings"
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promauto"
 
+	"smppbridge/bridge/internal/series"
 	"smppbridge/bridge/internal/streak"
 	"smppbridge/bridge/internal/unroutable"
 	"smppbridge/bridge/policy"
@@ -16,13 +19,14 @@ import (
 // the policy lacks a message's account, template or route.
 const errCodeTemplate = "031"
 
-// resultMetrics counts messages by final state. There are many possible combinations of account
-// and error code, so each series is created only on first use.
+// resultMetrics counts messages by final state. A series that combines an error code with an account
+// or a template is created on first use, because there are many combinations.
 type resultMetrics struct {
 	policy                *policy.Current
 	streaks               *streak.Counts
 	byAccount, byTemplate *prometheus.CounterVec
 	unroutable, kept      *prometheus.CounterVec
+	states, failures      *prometheus.CounterVec // start at 0, also on a follower
 }
 
 func newResultMetrics(current *policy.Current, streaks *streak.Counts, reg prometheus.Registerer) *resultMetrics {
@@ -31,7 +35,7 @@ func newResultMetrics(current *policy.Current, streaks *streak.Counts, reg prome
 			Name: name, Help: "Messages that reached a final state while this node was the leader, by " + by + ", final state and the err of the receipt.",
 		}, []string{by, "state", "error"})
 	}
-	return &resultMetrics{
+	m := &resultMetrics{
 		policy:     current,
 		streaks:    streaks,
 		byAccount:  counter("smppbridge_bridge_results_total", "account"),
@@ -41,6 +45,37 @@ func newResultMetrics(current *policy.Current, streaks *streak.Counts, reg prome
 			Name: "smppbridge_bridge_kept_results_total",
 			Help: "The failures in smppbridge_bridge_results_total that are unmatched texts of an account with keep_unmatched.",
 		}, []string{"account"}),
+		states: promauto.With(reg).NewCounterVec(prometheus.CounterOpts{
+			Name: "smppbridge_bridge_account_results_total",
+			Help: "Messages that reached a final state while this node was the leader, by account and final state. " +
+				"It starts at 0 with at most 100 accounts, or with idle_metrics.",
+		}, []string{"account", "state"}),
+		failures: promauto.With(reg).NewCounterVec(prometheus.CounterOpts{
+			Name: "smppbridge_bridge_failures_total",
+			Help: "Failed and unknown results while this node was the leader, by the err of the receipt. " +
+				"An err that the manual does not list counts as other. It starts at 0.",
+		}, []string{"error"}),
+	}
+	for _, err := range series.Errs {
+		m.failures.WithLabelValues(err)
+	}
+	m.failures.WithLabelValues("other")
+	return m
+}
+
+func (m *resultMetrics) usePolicy(p *policy.Policy) {
+	if !series.StartForAllAccounts(p.Doc) {
+		return
+	}
+	for account := range p.Accounts {
+		m.startStates(account)
+	}
+}
+
+// startStates creates the series that an account still lacks.
+func (m *resultMetrics) startStates(account string) {
+	for _, state := range []string{"delivered", "failed", "unknown", "cancelled"} {
+		m.states.WithLabelValues(account, state)
 	}
 }
 
@@ -52,6 +87,11 @@ func (m *resultMetrics) count(f store.FinalCount) {
 		f.Err = "other"
 	}
 	state := resultState(f.Ending)
+	m.startStates(f.Account)
+	m.states.WithLabelValues(f.Account, state).Add(float64(f.Count))
+	if state == "failed" || state == "unknown" {
+		m.failures.WithLabelValues(knownErr(f.Err)).Add(float64(f.Count))
+	}
 	m.byAccount.WithLabelValues(f.Account, state, f.Err).Add(float64(f.Count))
 	if f.Joined && f.Ending == store.EndDelivered {
 		m.streaks.DeliveredLongTexts(f.Account, f.Count)
@@ -64,7 +104,7 @@ func (m *resultMetrics) count(f store.FinalCount) {
 			m.unroutable.WithLabelValues(f.Template).Add(float64(f.Count)) // The policy had it at the submit.
 		}
 		keeps := p != nil && !accountRemoved && p.Accounts[f.Account].KeepUnmatched
-		if keeps && f.Template == "" { // The console's figure of kept texts has the same rule.
+		if keeps && f.Template == "" {
 			m.kept.WithLabelValues(f.Account).Add(float64(f.Count))
 		}
 		return
@@ -73,6 +113,15 @@ func (m *resultMetrics) count(f store.FinalCount) {
 		f.Template = "other"
 	}
 	m.byTemplate.WithLabelValues(f.Template, state, f.Err).Add(float64(f.Count))
+}
+
+// knownErr returns a label whose series has started at 0.
+func knownErr(err string) string {
+	err = cmp.Or(err, "000") // as in the receipt
+	if !slices.Contains(series.Errs, err) {
+		return "other"
+	}
+	return err
 }
 
 func resultState(e store.Ending) string {

@@ -9,6 +9,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promauto"
 
 	"smppbridge/bridge/internal/kept"
+	"smppbridge/bridge/internal/series"
 	"smppbridge/bridge/internal/streak"
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/refusal"
@@ -61,14 +62,16 @@ func newAcceptMetrics(reg prometheus.Registerer, node *state.Node) *acceptMetric
 	}
 }
 
-// start initializes each account's counters to 0 if the policy enables idle_metrics.
+// start initializes the accounts' counters to 0.
 func (m *acceptMetrics) start(p *policy.Policy) {
-	if !p.Doc.IdleMetrics {
+	if !series.StartForAllAccounts(p.Doc) {
 		return
 	}
 	for name := range p.Accounts {
 		m.submits.WithLabelValues(name, smpp.StatusOK.String())
-		m.duplicates.WithLabelValues(name)
+		if p.Doc.IdleMetrics {
+			m.duplicates.WithLabelValues(name)
+		}
 	}
 }
 

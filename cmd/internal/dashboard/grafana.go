@@ -4,7 +4,7 @@
 // common options, and all options are set in one place. "make monitoring-test" runs the queries.
 //
 //	panels.go   the rows and their panels
-//	queries.go  builds PromQL that stays right with few messages
+//	queries.go  builds their PromQL
 //	grafana.go  turns the panels into Grafana's JSON
 package dashboard
 
@@ -36,6 +36,7 @@ type panel struct {
 	style                    style
 	title, unit, description string
 	queries                  []query
+	seriesColors             []seriesColor // only for a graph
 
 	colors  []threshold
 	noValue string            // shown if the queries return nothing
@@ -54,9 +55,21 @@ type threshold struct {
 	color string
 }
 
+// A seriesColor gives a fixed color to the series with a legend. By default, Grafana makes the first
+// series green, even if it counts failures.
+type seriesColor struct{ matcher, legend, color string }
+
+func named(legend, color string) seriesColor { return seriesColor{"byName", legend, color} }
+
+func endingIn(word, color string) seriesColor { return seriesColor{"byRegexp", ".* " + word, color} }
+
 type object = map[string]any
 
 const gridWidth = 24
+
+// minStep is the shortest interval of a graph. As a query's minimum step, it also makes
+// $__rate_interval long enough for a Prometheus that scrapes only once a minute.
+const minStep = "1m"
 
 // JSON returns the content of configs/dashboard.json.
 func JSON() ([]byte, error) {
@@ -142,9 +155,11 @@ func (p panel) object() object {
 	var targets []object
 	for i, q := range p.queries {
 		// A stat panel needs an instant query. Otherwise it would show the last value of a dead node.
-		targets = append(targets, object{
-			"refId": string(rune('A' + i)), "expr": q.expr, "legendFormat": q.legend, "instant": isStat, "range": !isStat,
-		})
+		target := object{"refId": string(rune('A' + i)), "expr": q.expr, "legendFormat": q.legend, "instant": isStat, "range": !isStat}
+		if !isStat {
+			target["interval"] = minStep
+		}
+		targets = append(targets, target)
 	}
 	o := object{"title": p.title, "description": p.description, "datasource": datasource(), "targets": targets}
 	if isStat {
@@ -163,12 +178,23 @@ func (p panel) addGraphOptions(o object) {
 	custom["axisSoftMin"] = 0
 	defaults := object{"unit": p.unit, "color": object{"mode": "palette-classic"}, "custom": custom}
 	o["type"] = "timeseries"
-	o["interval"] = "1m"
-	o["fieldConfig"] = object{"defaults": defaults, "overrides": []object{}}
+	o["interval"] = minStep
+	o["fieldConfig"] = object{"defaults": defaults, "overrides": p.colorOverrides()}
 	o["options"] = object{
 		"legend":  object{"showLegend": true, "displayMode": "list", "placement": "bottom"},
 		"tooltip": object{"mode": "multi", "sort": "desc"},
 	}
+}
+
+func (p panel) colorOverrides() []object {
+	overrides := []object{}
+	for _, c := range p.seriesColors {
+		overrides = append(overrides, object{
+			"matcher":    object{"id": c.matcher, "options": c.legend},
+			"properties": []object{{"id": "color", "value": object{"mode": "fixed", "fixedColor": c.color}}},
+		})
+	}
+	return overrides
 }
 
 func (p panel) addStatOptions(o object) {

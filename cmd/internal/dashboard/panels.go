@@ -3,11 +3,15 @@ package dashboard
 const (
 	ofAccount = `{account=~"$account"}`
 	accepted  = `smppbridge_bridge_submits_total{account=~"$account",status="ESME_ROK"}`
-	failed    = `smppbridge_bridge_results_total{account=~"$account",state=~"failed|unknown"}`
+	failed    = `smppbridge_bridge_account_results_total{account=~"$account",state=~"failed|unknown"}`
 	binds     = `max by (account) (smppbridge_bridge_account_binds` + ofAccount + `)`
 
 	// unfiltered ends the description of a panel about messages whose metric has no account.
 	unfiltered = " The account filter does not apply."
+
+	// These end the description of a panel whose series do not always start at 0.
+	missesFirst       = " It can miss a series' first burst on each node, also after a restart."
+	missesFirstOfMany = " With more than 100 accounts, it can miss an account's first burst on each node, unless the policy has idle_metrics."
 )
 
 func rows() []row {
@@ -27,7 +31,15 @@ func rows() []row {
 func q(expr, legend string) query { return query{expr: expr, legend: legend} }
 
 func graph(s style, title, unit, description string, queries ...query) panel {
+	if s == bars {
+		description += " Counts are estimates, and one event can spread over several bars."
+	}
 	return panel{style: s, title: title, unit: unit, description: description, queries: queries}
+}
+
+func (p panel) colored(colors ...seriesColor) panel {
+	p.seriesColors = colors
+	return p
 }
 
 func deliveryColors() []threshold { return []threshold{{0, "red"}, {0.8, "orange"}, {0.95, "green"}} }
@@ -56,17 +68,18 @@ func overview() []panel {
 		colors:      []threshold{{0, "orange"}, {1, "green"}},
 	}, {
 		style: headline, title: "Throughput", unit: "short", noValue: "unknown",
-		description: "Accepted submits: per second over the last five minutes, and in the last hour.",
+		description: "Estimate of the accepted submits: per second over the last five minutes, and in the last hour." + missesFirstOfMany,
 		queries: []query{
 			q(within("5m", accepted, "")+" / 300 or 0 * max(smppbridge_cluster_leader)", "per second"),
-			q(within("1h", accepted, "")+" or 0 * max(smppbridge_cluster_leader)", "last hour"),
+			q("round("+within("1h", accepted, "")+") or 0 * max(smppbridge_cluster_leader)", "last hour"),
 		},
 		colors: []threshold{{0.001, "green"}},
 	}, {
 		style: headline, title: "Delivery rate", unit: "percentunit", noValue: "no results",
-		description: "Delivered share of the last hour's results. Waiting, kept and cancelled messages do not count. Dry runs count as delivered.",
-		queries:     []query{q(deliveryRate(""), "delivered")},
-		colors:      deliveryColors(),
+		description: "Delivered share of the last hour's results. Waiting and cancelled messages do not count. " +
+			"Dry runs count as delivered, and accepted messages without a template as failed." + missesFirstOfMany,
+		queries: []query{q(deliveryRate(""), "delivered")},
+		colors:  deliveryColors(),
 	}, {
 		style: headline, title: "OTP to handset, p95", unit: "s", noValue: "no deliveries",
 		description: "95% of the last hour's delivered messages of the class otp arrived within this time after their acceptance." + unfiltered,
@@ -87,8 +100,9 @@ func overview() []panel {
 
 func results() []panel {
 	return []panel{
-		graph(bars, "Results", "short", "Finished messages per interval, by final state.",
-			q(events("smppbridge_bridge_results_total"+ofAccount, "state"), "{{state}}")),
+		graph(bars, "Results", "short", "Finished messages per interval, by final state."+missesFirstOfMany,
+			q(events("smppbridge_bridge_account_results_total"+ofAccount, "state"), "{{state}}")).
+			colored(named("delivered", "green"), named("failed", "red"), named("unknown", "orange"), named("cancelled", "blue")),
 		graph(lines, "Time to the handset, p95", "s", "Time from acceptance to delivery, by class."+unfiltered,
 			q(quantile(0.95, "smppbridge_bridge_handset_seconds", "class, le")+" >= 0", "{{class}}")),
 		graph(lines, "Time to accept", "s", "Time from submit_sm to submit_sm_resp for accepted messages."+unfiltered,
@@ -106,11 +120,11 @@ func results() []panel {
 
 func failures() []panel {
 	return []panel{
-		graph(bars, "Failures by err", "short", "Failed and unknown results per interval. The manual's support.md explains each err.",
-			q(events(failed, "state, error"), "err {{error}}, {{state}}")),
-		graph(bars, "Failures by template", "short", "Failed and unknown results per interval, for the ten templates with the most."+unfiltered,
+		graph(bars, "Failures by err", "short", "Failed and unknown results per interval. The manual's support.md explains each err; the rest count as other."+unfiltered,
+			q(events("smppbridge_bridge_failures_total", "error"), "err {{error}}")),
+		graph(bars, "Failures by template", "short", "Failed and unknown results per interval, for the ten templates with the most."+unfiltered+missesFirst,
 			q(topTen(events(`smppbridge_bridge_template_results_total{state=~"failed|unknown"}`, "template")), "{{template}}")),
-		graph(bars, "Refused submits", "short", "Refused submits per interval, for the ten most frequent pairs of account and status.",
+		graph(bars, "Refused submits", "short", "Refused submits per interval, for the ten most frequent pairs of account and status."+missesFirst,
 			q(topTen(events(`smppbridge_bridge_submits_total{account=~"$account",status!="ESME_ROK"}`, "account, status")), "{{account}} {{status}}")),
 	}
 }
@@ -119,7 +133,7 @@ func accounts() []panel {
 	return []panel{
 		{
 			style: list, title: "Lowest delivery rates", unit: "percentunit", noValue: "no results",
-			description: "Delivered share of the last hour's results, for the twelve accounts with the lowest.",
+			description: "Delivered share of the last hour's results, for the twelve accounts with the lowest." + missesFirstOfMany,
 			queries:     []query{q("bottomk(12, "+deliveryRate("account")+")", "{{account}}")},
 			colors:      deliveryColors(),
 		},
@@ -132,11 +146,11 @@ func accounts() []panel {
 		},
 		graph(lines, "Binds", "none", "Bound sessions on all nodes, for the ten accounts with the most. A gap means no bind.",
 			q(topTen(binds+" > 0"), "{{account}}")),
-		graph(lines, "Throughput by account", "reqps", "Accepted submits per second, for the ten busiest accounts.",
-			q(topTen(events(accepted, "account"))+" * 1000 / $__interval_ms", "{{account}}")),
-		graph(bars, "Failures by account", "short", "Failed and unknown results per interval, for the ten accounts with the most.",
+		graph(lines, "Throughput by account", "reqps", "Accepted submits per second, for the ten busiest accounts."+missesFirstOfMany,
+			q(topTen(perSecond(accepted, "account")+" > 0"), "{{account}}")),
+		graph(bars, "Failures by account", "short", "Failed and unknown results per interval, for the ten accounts with the most."+missesFirstOfMany,
 			q(topTen(events(failed, "account")), "{{account}}")),
-		graph(bars, "Unmatched texts", "short", "Texts per interval that match no template, for the ten accounts with the most.",
+		graph(bars, "Unmatched texts", "short", "Texts per interval that match no template, for the ten accounts with the most."+missesFirst,
 			q(topTen(events("smppbridge_bridge_unmatched_total"+ofAccount, "account")), "{{account}}")),
 		graph(lines, "Receipts waiting", "short", "Receipts and incoming messages that the client has not taken, for the ten accounts with the most.",
 			q(topTen("max by (account) (smppbridge_bridge_account_outbox_receipts"+ofAccount+")"), "{{account}}")),
@@ -150,7 +164,8 @@ func accounts() []panel {
 func routes() []panel {
 	return []panel{
 		graph(bars, "Calls by outcome", "short", "API calls per interval, by route and outcome."+unfiltered,
-			q(events("smppbridge_bridge_outcomes_total", "route, outcome"), "{{route}} {{outcome}}")),
+			q(events("smppbridge_bridge_outcomes_total", "route, outcome"), "{{route}} {{outcome}}")).
+			colored(endingIn("accepted", "green"), endingIn("rejected", "red"), endingIn("uncertain", "orange"), endingIn("retry", "yellow")),
 		graph(bars, "Calls by code", "short", "Calls to Alibaba Cloud per interval, by response code or transport error."+unfiltered,
 			q(events("smppbridge_aliyun_calls_total", "route, code"), "{{route}} {{code}}")),
 		graph(lines, "Call duration", "s", "Duration of calls to Alibaba Cloud, including unanswered calls."+unfiltered,
@@ -211,7 +226,7 @@ func raft() []panel {
 
 func httpAPI() []panel {
 	return []panel{
-		graph(bars, "Requests by status", "short", "Requests to the HTTP API per interval, by HTTP status.",
+		graph(bars, "Requests by status", "short", "Requests to the HTTP API per interval, by HTTP status."+missesFirst,
 			q(events("smppbridge_api_requests_total", "code"), "{{code}}")),
 		graph(lines, "Request duration, p99", "s", "Time that each node takes to answer a request to the HTTP API.",
 			perNode(quantile(0.99, "smppbridge_api_request_seconds", "node, instance, le"), "")),

@@ -56,10 +56,11 @@ func (s *site) panelQuery(name string) string {
 	return ""
 }
 
-// withVariables replaces the variables as Grafana does.
+// withVariables replaces the variables as Grafana does for a minimum step of one minute.
 func withVariables(expr, account string, interval time.Duration) string {
 	ms := fmt.Sprint(interval.Milliseconds())
-	return strings.NewReplacer("$account", account, "$__interval_ms", ms, "$__interval", ms+"ms", "$__rate_interval", "1m").Replace(expr)
+	rateInterval := max(interval+time.Minute, 4*time.Minute)
+	return strings.NewReplacer("$account", account, "$__interval_ms", ms, "$__rate_interval", rateInterval.String()).Replace(expr)
 }
 
 // value returns the only value of a query, or NaN.
@@ -79,6 +80,9 @@ func (s *site) value(expr string) float64 {
 type span struct{ from, to float64 }
 
 func exactly(value float64) span { return span{value, value} }
+
+// about allows for the extrapolation of rate and increase.
+func about(value float64) span { return span{0.85 * value, 1.15 * value} }
 
 // awaitPanels waits until each panel shows its value.
 func (s *site) awaitPanels(account string, want map[string]span) {
@@ -108,7 +112,7 @@ func TestDashboard(t *testing.T) {
 	s.startCluster(cloud)
 	s.startPrometheus()
 	start := time.Now()
-	s.await("a whole step of the queries", func() bool { return s.holds("sum(up offset 15s) == 3") })
+	s.await("15 s of scrapes, which keep the extrapolation small", func() bool { return s.holds("sum(up offset 15s) == 3") })
 	s.awaitPanels(".*", map[string]span{"Nodes/up": exactly(3), "Clients bound": exactly(0), "Throughput/last hour": exactly(0)})
 	client := smpptest.Dial(t, s.addr(smppPort+1))
 	client.MustBind(smpp.Transmitter, "shop", secret)
@@ -125,7 +129,7 @@ func TestDashboard(t *testing.T) {
 	s.await("five results", func() bool { return s.holds("sum(smppbridge_bridge_results_total) == 5") })
 	s.awaitPanels(".*", map[string]span{
 		"Nodes/up": exactly(3), "Nodes/down": exactly(0), "Leader": exactly(1), "Clients bound": exactly(1),
-		"Throughput/last hour": exactly(5), "Throughput/per second": exactly(5.0 / 300), "Delivery rate": exactly(1),
+		"Throughput/last hour": about(5), "Throughput/per second": about(5.0 / 300), "Delivery rate": exactly(1),
 		"OTP to handset, p95": {0.1, 60}, "Oldest waiting": exactly(0),
 	})
 	s.await("no alerts but those of a busy machine", func() bool {
@@ -135,7 +139,12 @@ func TestDashboard(t *testing.T) {
 	s.must(s.nodes[0].Kill())
 	s.await("a new leader", func() bool { return s.holds("sum(up) == 2 and max(smppbridge_cluster_leader) == 1") })
 	send(5, 6, 7, 8, 9)
-	s.awaitPanels("shop", map[string]span{"Delivery rate": exactly(0.9), "Lowest delivery rates": exactly(0.9), "Receipts waiting": exactly(10)})
+	nineOfTen := span{0.89, 0.91}
+	for title, labels := range map[string]string{"Results": `"state":"failed"`, "Failures by err": `"error":"1`, "Failures by account": `"shop"`} {
+		bars := withVariables(s.panelQuery(title), ".*", time.Minute)
+		s.await("the failure in "+title, func() bool { return strings.Contains(s.query(bars), labels) })
+	}
+	s.awaitPanels("shop", map[string]span{"Delivery rate": nineOfTen, "Lowest delivery rates": nineOfTen, "Receipts waiting": exactly(10)})
 	s.awaitPanels("idle", map[string]span{"Clients bound": exactly(0), "Throughput/last hour": exactly(0), "Accounts without a bind": exactly(0)})
 	for _, expr := range s.manual("monitoring.md", "(?m)^\\|.*\\? \\| `(.*)` \\|$") {
 		s.await("a result of the manual's query "+expr, func() bool { return s.holds(expr) })
@@ -147,7 +156,7 @@ func TestDashboard(t *testing.T) {
 	s.must(s.nodes[2].Kill())
 	s.awaitPanels(".*", map[string]span{
 		"Nodes/up": exactly(1), "Nodes/down": exactly(2), "Leader": exactly(0), "Firing alerts": {2, math.MaxInt},
-		"Throughput/last hour": exactly(11), "Delivery rate": exactly(0.9),
+		"Throughput/last hour": about(11), "Delivery rate": nineOfTen,
 	})
 	s.wantSeriesInEveryPanel(start)
 }
@@ -158,6 +167,7 @@ func (s *site) wantSeriesInEveryPanel(start time.Time) {
 	mayBeEmpty := []string{
 		"Refused submits", "Unmatched texts", "Budget spent", "Error responses", "Closed sessions", "Receipts",
 		"Requests by status", "Access refused", "Webhook requests",
+		"Failures by template", // misses the only failure, as its description says
 	}
 	const step = 2 * time.Second
 	for _, p := range s.panels() {

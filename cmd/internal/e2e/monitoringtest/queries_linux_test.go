@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"os/exec"
+	"strings"
 	"testing"
 	"time"
 )
@@ -31,44 +32,50 @@ func wantSample(expr, at, labels string, value float64) object {
 	return object{"expr": expr, "eval_time": at, "exp_samples": []object{{"labels": labels, "value": value}}}
 }
 
-// In each case, the node's counters tell a different story about the failures of the last 20 minutes.
+// wantAbout checks that a query's only value is within a tenth of the given one.
+func wantAbout(expr, at string, value float64) object {
+	return wantSample(fmt.Sprintf("abs((sum(%s) or vector(0)) - %v) <= bool %v", expr, value, value/10), at, "{}", 1)
+}
+
+func resultsOf(node, state string) string {
+	return fmt.Sprintf(`smppbridge_bridge_account_results_total{instance=%q,account="shop",state=%q}`, node, state)
+}
+
+// In each case, a node's counter tells a different story about the failures of the last 40 minutes.
 // Another node has delivered nine messages.
 func TestDashboardCountsEachFailureOnce(t *testing.T) {
 	needPrograms(t)
-	const always, longAgo = "1x20", "-9999x20"
 	for name, c := range map[string]struct {
-		failures, up, started string
-		want                  float64
+		failures string
+		want     float64
 	}{
-		"new series":                    {"_x10 1x10", always, longAgo, 1},
-		"series grows":                  {"7x10 8x9", always, longAgo, 1},
-		"node dies":                     {"_x10 1 stale", "1x10 0x9", "-9999x10 stale", 1},
-		"restart, then same value":      {"_x5 1x15", always, "-9999x9 570x10", 2},
-		"restart, then no failure":      {"_x5 1x4 stale", always, "-9999x9 570x10", 1},
-		"failure before the scrapes":    {"_x10 1x10", "0x9 1x10", "_x10 570x10", 1},
-		"failed scrape":                 {"7x9 stale 7x9", "1x9 0 1x9", "-9999x9 stale -9999x9", 0},
-		"failed scrape after a start":   {"_x6 1 stale 1x12", "0x4 1x1 0 1x12", "_x5 290x1 stale 290x12", 1},
-		"new in a failed scrape":        {"_x11 1x9", "1x9 0 1x9", "-9999x9 stale -9999x9", 1},
-		"grows in a failed scrape":      {"7x9 stale 8x9", "1x9 0 1x9", "-9999x9 stale -9999x9", 1},
-		"restart with a failed scrape":  {"_x5 1x4 stale 1x9", "1x9 0 1x9", "-9999x9 stale 630x9", 2},
-		"restart, then a later failure": {"_x5 1x4 stale _ 1x8", always, "-9999x9 570x10", 2},
-		"new Prometheus":                {"_x10 7x10", "_x10 1x10", "_x10 -9999x10", 0},
+		"first failure":                 {"0x10 1x30", 1},
+		"series grows":                  {"7x10 8x30", 1},
+		"node dies":                     {"0x10 1x8 stale", 1},
+		"restart, then no failure":      {"0x10 1x4 0x25", 1},
+		"restart, then a later failure": {"0x10 1x4 0x4 1x20", 2},
+		"restart in an outage":          {"0x9 10+10x9 0 1x20", 101},
+		"failed scrape":                 {"7x9 stale 7x30", 0},
+		"new Prometheus":                {"_x10 7x30", 0},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := &site{t: t, dir: t.TempDir()}
-			checks := []object{wantSample(withVariables(s.panelQuery("Delivery rate"), ".*", time.Minute), "20m", "{}", 9/(9+c.want))}
-			for _, interval := range []time.Duration{time.Minute, 4 * time.Minute} {
-				bars := withVariables(s.panelQuery("Failures by err"), ".*", interval)
-				total := fmt.Sprintf("sum(sum_over_time((%s)[20m:%dm])) or vector(0)", bars, interval/time.Minute)
-				checks = append(checks, wantSample(total, "20m", "{}", c.want))
+			rate := withVariables(s.panelQuery("Delivery rate"), ".*", time.Minute)
+			checks := []object{wantAbout("1 - "+rate, "40m7s", c.want/(9+c.want))}
+			for _, title := range []string{"Failures by err", "Failures by account"} {
+				for _, interval := range []time.Duration{time.Minute, 4 * time.Minute} {
+					bars := withVariables(s.panelQuery(title), ".*", interval)
+					// A range's edge must not fall on a scrape, because Prometheus 2 would include that scrape.
+					bars = strings.Replace(bars, "]", "] offset 7s", 1)
+					checks = append(checks, wantAbout(fmt.Sprintf("sum_over_time((%s)[40m:%s])", bars, interval), "40m", c.want))
+				}
 			}
 			s.promtool(nil, map[string]string{
-				`smppbridge_bridge_results_total{instance="a",account="shop",state="failed",error="101"}`: c.failures,
-				`up{instance="a"}`:                         c.up,
-				`process_start_time_seconds{instance="a"}`: c.started,
+				`smppbridge_bridge_failures_total{instance="a",error="101"}`: c.failures,
+				`process_start_time_seconds{instance="a"}`:                   "-9999x24 -9998x15", // a step of the clock
 
-				`smppbridge_bridge_results_total{instance="b",account="shop",state="delivered",error="000"}`: "_x2 1+1x8 9x9",
-				`up{instance="b"}`: always,
+				resultsOf("a", "failed"):    c.failures,
+				resultsOf("b", "delivered"): "0+1x9 9x30",
 			}, checks...)
 		})
 	}
@@ -79,23 +86,24 @@ func TestDeliveryRateWithoutDeliveries(t *testing.T) {
 	s := &site{t: t, dir: t.TempDir()}
 	rate := withVariables(s.panelQuery("Delivery rate"), ".*", time.Minute)
 	s.promtool(nil, map[string]string{
-		`smppbridge_bridge_results_total{instance="a",account="shop",state="failed"}`: "_x5 1x80",
-		`up{instance="a"}`: "1x85",
+		resultsOf("a", "failed"):    "0x5 1x80",
+		resultsOf("a", "delivered"): "0x85",
 	}, wantSample(rate, "10m", "{}", 0), wantSample("absent("+rate+")", "80m", "{}", 1))
 }
 
-// Of eleven results with err 031, ten are kept texts. Their copies are among the nine deliveries.
-func TestDeliveryRateLeavesOutKeptTexts(t *testing.T) {
+// Ten messages are kept, and their copies are delivered. Five others are cancelled.
+func TestDeliveryRateCountsKeptMessagesAsFailed(t *testing.T) {
 	needPrograms(t)
 	s := &site{t: t, dir: t.TempDir()}
 	rate := withVariables(s.panelQuery("Delivery rate"), ".*", time.Minute)
 	byAccount := withVariables(s.panelQuery("Lowest delivery rates"), ".*", time.Minute)
 	s.promtool(nil, map[string]string{
-		`smppbridge_bridge_results_total{instance="a",account="shop",state="failed",error="031"}`:    "_x2 10x5 11x12",
-		`smppbridge_bridge_kept_results_total{instance="a",account="shop"}`:                          "_x2 10x18",
-		`smppbridge_bridge_results_total{instance="a",account="shop",state="delivered",error="000"}`: "_x10 9x10",
-		`up{instance="a"}`: "1x20",
-	}, wantSample("absent("+rate+")", "5m", "{}", 1), wantSample(rate, "20m", "{}", 0.9), wantSample(byAccount, "20m", `{account="shop"}`, 0.9))
+		`smppbridge_bridge_kept_results_total{instance="a",account="shop"}`: "_x3 10x18",
+
+		resultsOf("a", "failed"):    "0x2 10x18",
+		resultsOf("a", "delivered"): "0x10 10x10",
+		resultsOf("a", "cancelled"): "0x10 5x10",
+	}, wantSample(rate, "5m", "{}", 0), wantSample(rate, "20m", "{}", 0.5), wantSample(byAccount, "20m", `{account="shop"}`, 0.5))
 }
 
 func TestLegendsPreferNodeNames(t *testing.T) {

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"smppbridge/cmd/internal/wording"
 	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/smpp"
 )
@@ -15,7 +16,7 @@ import (
 // refused submits, so that many different metrics appear.
 func TestScrapeOfManyAccountsIsSmall(t *testing.T) {
 	InFakeTime(t, func(t *testing.T) {
-		accounts, active, limit := 5000, 200, 11_000
+		accounts, active, limit := 5000, 200, 12_000
 		if testing.Short() {
 			accounts, active, limit = 1000, 20, 3000
 		}
@@ -43,5 +44,17 @@ func TestScrapeOfManyAccountsIsSmall(t *testing.T) {
 			t.Errorf("series = %d, want fewer than %d", series, limit)
 		}
 		Want(t, "series of an idle account", strings.Count(page, fmt.Sprintf(`account="a%d"`, active)), 1)
+	})
+}
+
+func TestEachExplainedErrStartsAtZero(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		_, page := StartSystem(t).admin(http.MethodGet, "/metrics")
+		for i := range 1000 {
+			err := fmt.Sprintf("%03d", i)
+			explained := wording.Languages()[wording.English].Word("err."+err, "") != ""
+			line := fmt.Sprintf("smppbridge_bridge_failures_total{error=%q} 0\n", err)
+			Want(t, "series.Errs has "+err, strings.Contains(page, line), explained)
+		}
 	})
 }
