@@ -5,6 +5,7 @@ package main
 import (
 	"context"
 	"encoding/json"
+	"encoding/pem"
 	"errors"
 	"fmt"
 	"io"
@@ -35,7 +36,10 @@ func main() {
 // options holds the flag values.
 type options struct {
 	listen      []string
+	profile     string
 	reportURL   string
+	reportQueue string
+	certFile    string
 	incomingURL string
 	key, secret string
 	registry    string
@@ -53,6 +57,8 @@ type options struct {
 	filing      aliyunsim.FilingConfig
 
 	international bool
+
+	keepsQPS, keepsReportDelay bool // whether these flags were given, and so override the profile
 }
 
 func command() *cobra.Command {
@@ -65,10 +71,16 @@ func command() *cobra.Command {
 			"They need no authentication, so do not expose this port to other users.",
 		Args:         cobra.NoArgs,
 		SilenceUsage: true,
-		RunE:         func(c *cobra.Command, _ []string) error { return run(c.Context(), o, c.OutOrStdout()) },
+		RunE: func(c *cobra.Command, _ []string) error {
+			o.keepsQPS = c.Flags().Changed("qps")
+			o.keepsReportDelay = c.Flags().Changed("report-delay")
+			return run(c.Context(), o, c.OutOrStdout())
+		},
 	}
 	f := c.Flags()
 	f.StringSliceVar(&o.listen, "listen", []string{"127.0.0.1:18080"}, "addresses to listen on; all serve the same API")
+	f.StringVar(&o.profile, "profile", "", `"realistic": calls take 135 ms on average, quotas apply, and 97% of reports follow in 3 to 10 s`)
+	f.StringVar(&o.reportQueue, "report-queue", "", "put the built-in account's delivery reports into the queue with this name")
 	f.StringVar(&o.reportURL, "report-url", "", "push delivery reports to this URL")
 	f.StringVar(&o.incomingURL, "incoming-url", "", "push incoming messages to this URL")
 	f.StringVar(&o.key, "key", "sim-key", "AccessKey id of the built-in account")
@@ -86,6 +98,7 @@ func command() *cobra.Command {
 	f.BoolVar(&o.noOutIDs, "no-out-ids", false, "leave the OutId out of QuerySendDetails and of delivery reports")
 	f.BoolVar(&o.international, "international", false, "simulate Alibaba Cloud's international site (Dysmsapi 2018-05-01)")
 	f.BoolVar(&o.tls, "tls", false, "serve HTTPS with a self-signed certificate")
+	f.StringVar(&o.certFile, "write-cert", "", "with --tls: write the certificate to this `FILE`, for a client's SSL_CERT_FILE")
 	f.BoolVar(&o.filing.Approve, "approve", false, "approve filed templates and signatures at once, without waiting for PUT /sim/audit")
 	f.StringSliceVar(&o.filing.RejectWords, "reject-word", nil, "reject filed templates and signatures that contain one of these words")
 	f.IntVar(&o.filing.Quota, "filing-quota", 100, "maximum number of templates that an account may file per day")
@@ -104,6 +117,11 @@ func run(ctx context.Context, o options, out io.Writer) error {
 	}
 	if len(o.listen) == 0 {
 		return errors.New("listen: no address")
+	}
+	if o.certFile != "" {
+		if err := writeCertificate(s, o.certFile); err != nil {
+			return fmt.Errorf("write the certificate: %w", err)
+		}
 	}
 	scheme := "http"
 	if o.tls {
@@ -126,6 +144,14 @@ func run(ctx context.Context, o options, out io.Writer) error {
 	return s.Run(ctx, list[0], list[1:]...)
 }
 
+func writeCertificate(s *aliyunsim.Server, path string) error {
+	cert := s.Certificate()
+	if cert == nil {
+		return errors.New("--write-cert needs --tls")
+	}
+	return os.WriteFile(path, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: cert.Raw}), 0o644)
+}
+
 // registry is the content of the --registry file.
 type registry struct {
 	Accounts []aliyunsim.Account          `json:"accounts"`
@@ -135,6 +161,7 @@ type registry struct {
 func (o options) config() (aliyunsim.Config, error) {
 	cfg := aliyunsim.DevConfig()
 	cfg.Accounts[0].Keys[0] = aliyunsim.Key{ID: o.key, Secret: o.secret}
+	cfg.Accounts[0].ReportQueue = o.reportQueue
 	if o.registry != "" {
 		r, err := readRegistry(o.registry)
 		if err != nil {
@@ -154,7 +181,24 @@ func (o options) config() (aliyunsim.Config, error) {
 		cfg.Faults = aliyunsim.Faults{{Kind: aliyunsim.FaultLatency, DelayMS: int(o.latency.Milliseconds())}}
 	}
 	cfg.Log = slog.New(slog.NewTextHandler(os.Stderr, nil))
-	return cfg, nil
+	return o.withProfile(cfg)
+}
+
+func (o options) withProfile(cfg aliyunsim.Config) (aliyunsim.Config, error) {
+	if o.profile == "" {
+		return cfg, nil
+	}
+	if o.profile != "realistic" {
+		return cfg, fmt.Errorf("unknown profile %q; allowed: realistic", o.profile)
+	}
+	realistic := cfg.Realistic()
+	if o.keepsQPS {
+		realistic.QPS = cfg.QPS
+	}
+	if o.keepsReportDelay {
+		realistic.Reports = cfg.Reports
+	}
+	return realistic, nil
 }
 
 func readRegistry(path string) (r registry, err error) {

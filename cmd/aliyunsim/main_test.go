@@ -3,6 +3,8 @@ package main
 import (
 	"bufio"
 	"context"
+	"crypto/tls"
+	"crypto/x509"
 	"encoding/json"
 	"io"
 	"net/http"
@@ -11,6 +13,7 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+	"time"
 
 	openapi "github.com/alibabacloud-go/darabonba-openapi/v2/client"
 	dysmsapi "github.com/alibabacloud-go/dysmsapi-20170525/v3/client"
@@ -88,6 +91,49 @@ func TestRegistryFile(t *testing.T) {
 func TestTLSAddress(t *testing.T) {
 	if url := start(t, "--tls"); !strings.HasPrefix(url, "https://") {
 		t.Errorf("URL = %s, want https", url)
+	}
+}
+
+func TestClientTrustsTheWrittenCertificate(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "sim.crt")
+	url := start(t, "--tls", "--write-cert", path, "--report-queue", "Alicom-Queue-1-SmsReport")
+	cert, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	roots := x509.NewCertPool()
+	roots.AppendCertsFromPEM(cert)
+	client := http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{RootCAs: roots}}}
+	answer, err := client.Get(url + "/sim/queues")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _ = answer.Body.Close() }()
+	if body, err := io.ReadAll(answer.Body); !strings.Contains(string(body), "Alicom-Queue-1-SmsReport") {
+		t.Errorf("queues = %s, error = %v; want the report queue", body, err)
+	}
+}
+
+func TestFlagsOverrideTheProfile(t *testing.T) {
+	for _, tt := range []struct {
+		flags options
+		qps   int
+		delay time.Duration
+	}{
+		{options{}, 7, time.Second},
+		{options{profile: "realistic"}, 0, 3 * time.Second},
+		{options{profile: "realistic", keepsQPS: true}, 7, 3 * time.Second},
+		{options{profile: "realistic", keepsReportDelay: true}, 0, time.Second},
+	} {
+		tt.flags.qps = 7
+		tt.flags.reportDelay = time.Second
+		cfg, err := tt.flags.config()
+		if err != nil || cfg.QPS["*"] != tt.qps || cfg.Reports.Delay != tt.delay {
+			t.Errorf("QPS = %v, delay = %v, error = %v; want %+v", cfg.QPS, cfg.Reports.Delay, err, tt)
+		}
+	}
+	if _, err := (options{profile: "fast"}).config(); err == nil {
+		t.Error("an unknown profile is accepted")
 	}
 }
 

@@ -83,6 +83,8 @@ type Config struct {
 	Transport http.RoundTripper
 	// Log receives errors; nil discards them. Texts and phone numbers are never logged.
 	Log *slog.Logger
+
+	realistic bool // see Config.Realistic
 }
 
 // An Account is a customer of Alibaba Cloud.

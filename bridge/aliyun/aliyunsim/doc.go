@@ -117,5 +117,6 @@
 //	report.go, mns*.go              delivery reports by push and by queue
 //	filing*.go, audit.go, lists.go  templates and signatures
 //	faults.go, fail.go, outage.go   injected faults
+//	realistic.go                    the profile of a provider that takes time
 //	control.go                      the control API under /sim/
 package aliyunsim

@@ -141,14 +141,21 @@ func (k FaultKind) ofReport() bool { return len(k) > 7 && k[:7] == "report_" }
 // A faultSet chooses the faults for calls and reports. Its choices depend only on the seed and
 // the order of the calls.
 type faultSet struct {
+	realistic bool // see Config.Realistic
+
 	mu   sync.Mutex
 	rand *rand.Rand     // guarded by mu
 	list Faults         // guarded by mu; Fault.Count decreases as faults occur
 	hits map[string]int // guarded by mu; number of injected faults of each kind
 }
 
-func newFaultSet(seed uint64, list Faults) *faultSet {
-	return &faultSet{rand: rand.New(rand.NewPCG(seed, seed)), list: slices.Clone(list), hits: map[string]int{}}
+func newFaultSet(cfg Config) *faultSet {
+	return &faultSet{
+		realistic: cfg.realistic,
+		rand:      rand.New(rand.NewPCG(cfg.Seed, cfg.Seed)),
+		list:      slices.Clone(cfg.Faults),
+		hits:      map[string]int{},
+	}
 }
 
 func (s *faultSet) set(list Faults) {
@@ -175,6 +182,9 @@ type callFault struct {
 func (s *faultSet) ofCall(name string, a *action, phones func(suffix string) bool) (out callFault) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	if s.realistic {
+		out.latency = s.realisticLatency(name)
+	}
 	for i := range s.list {
 		f := &s.list[i]
 		if f.Kind.ofReport() || f.Kind != FaultLatency && out.Kind != "" {
@@ -214,6 +224,9 @@ type reportFault struct {
 func (s *faultSet) ofReport(p phone) (out reportFault) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	if s.realistic {
+		out = s.realisticReport()
+	}
 	for i := range s.list {
 		f := &s.list[i]
 		if !f.Kind.ofReport() || !p.hasSuffix(f.Suffix) || !s.trigger(f) {

@@ -210,7 +210,7 @@ func TestFaultChoice(t *testing.T) {
 // The same seed gives the same faults, at about the configured probability.
 func TestFaultsRepeat(t *testing.T) {
 	course := func(seed uint64) []bool {
-		s := newFaultSet(seed, Faults{{Kind: FaultBusiness, Probability: 0.3}})
+		s := newFaultSet(Config{Seed: seed, Faults: Faults{{Kind: FaultBusiness, Probability: 0.3}}})
 		var out []bool
 		for range 1000 {
 			out = append(out, s.ofCall("SendSms", &action{sends: true}, func(string) bool { return true }).Kind != "")

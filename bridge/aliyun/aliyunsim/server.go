@@ -69,7 +69,7 @@ func New(cfg Config) (*Server, error) {
 		ids:       newIDs(cfg.Seed),
 		nonces:    newNonces(cfg.NonceLimit),
 		frequency: newFrequency(cfg.Limits),
-		faults:    newFaultSet(cfg.Seed, cfg.Faults),
+		faults:    newFaultSet(cfg),
 		ledger:    newLedger(cfg.LedgerLimit),
 		calls:     gate{stop: make(chan struct{}), empty: make(chan struct{})},
 	}
