@@ -95,48 +95,35 @@ type earlyQuery struct {
 	dueAt int64         // the time of its first regular poll
 }
 
-// askEarly queries young messages with what is left of the routes' query budgets. It commits only
-// final results. Any other answer proves nothing so soon, and leaves the regular polls as they are.
-func (p *poller) askEarly(ctx context.Context) error {
-	o, now := p.outcomes, p.outcomes.node.Clock().UnixMilli()
-	maps.DeleteFunc(p.askedEarly, func(_ store.Number, q earlyQuery) bool { return q.dueAt < now })
-	pol, needed := o.policy.Load(), false
-	for _, route := range pol.Routes {
-		needed = needed || o.sources.needsAsking(route)
-	}
-	if !needed {
-		return nil
-	}
-	// The store sorts sent messages by their first poll, so the young ones are those that are due soon.
-	if p.earlyCursor.At < now {
-		p.earlyCursor = store.DueCursor{At: now}
-	}
-	items, end, err := o.node.Store.DueOf(store.ActionReport, "", p.earlyCursor, now+NextPoll(askEarlyAfter[0]).Milliseconds(), pollPage)
-	if err != nil {
-		return err
-	}
-	if p.earlyCursor = end; len(items) < pollPage {
-		p.earlyCursor = store.DueCursor{}
-	}
-	r := &pollRound{findings: findings{policy: pol}, groups: make(map[queryKey][]unreported), early: true}
-	for i := range items {
-		u, err := p.describe(&items[i])
-		if err != nil {
-			return err
-		}
-		if o.sources.needsAsking(pol.Routes[u.attempt.Route]) && isDueEarly(p.askedEarly[u.Number].age, u.age) {
-			p.addToGroup(r, &u)
-		}
-	}
-	return p.askGroups(ctx, r)
+// earlyQueries remembers the early queries, which the store does not record. A new leader repeats
+// at most one for each message.
+type earlyQueries struct {
+	mu     sync.Mutex
+	latest map[store.Number]earlyQuery // guarded by mu
 }
 
-// isDueEarly reports whether a message has reached an age of askEarlyAfter since its last query.
-func isDueEarly(askedAt, age time.Duration) bool {
+func (e *earlyQueries) note(u *unreported) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	e.latest[u.Number] = earlyQuery{u.age, u.DueAt}
+}
+
+// isDue reports whether a message has reached an age of askEarlyAfter since its last query.
+func (e *earlyQueries) isDue(u *unreported) bool {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	askedAt := e.latest[u.Number].age
 	for _, after := range askEarlyAfter {
-		if askedAt < after && after <= age {
-			return age < pollAfter[0].age
+		if askedAt < after && after <= u.age {
+			return u.age < pollAfter[0].age
 		}
 	}
 	return false
+}
+
+// forgetOverdue drops the messages whose regular polls have begun.
+func (e *earlyQueries) forgetOverdue(now time.Time) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	maps.DeleteFunc(e.latest, func(_ store.Number, q earlyQuery) bool { return q.dueAt < now.UnixMilli() })
 }

@@ -21,6 +21,8 @@
 // # When no report comes
 //
 //	poll.go            queries the API about accepted messages whose report is overdue
+//	poll_round.go      chooses each second's polls, and shares the budget between urgent and other messages
+//	due_scan.go        finds the messages for those polls in the store
 //	ask_early.go       queries within the first minute if a route gets no pushed reports
 //	resolve.go         queries the API about uncertain calls, and commits the next step of their messages
 //	decide.go          decides that step: ask again, wait for a report, send again, or end as unknown
@@ -66,7 +68,11 @@
 // purged after Options.Retention. Without pushed reports, Options.AskEarly adds queries after 10,
 // 30 and 60 seconds.
 //
-// Uncertain urgent messages have a pool of queries of their own, so no list delays them. Among the
-// polls of a round, theirs go first. A slow query delays only its own message, or its refused batch. The
-// limit is a pool with 32 slow queries at once, or with 8 on a route that has stopped answering.
+// Uncertain urgent messages have a pool of queries of their own, so no list delays them. A slow
+// query delays only its own message, or its refused batch. The limit is a pool with 32 slow queries
+// at once, or with 8 on a route that has stopped answering.
+//
+// Polls have a separate pool, with 32 places up to a query_qps of 200 and proportionally more above.
+// Urgent messages are polled first, with half of query_qps, and get more only if no other message
+// needs it. Eight failed queries in a row halve a route's rate for a minute, but not below 20.
 package outcome

@@ -3,21 +3,16 @@ package outcome
 import (
 	"context"
 	"errors"
-	"fmt"
-	"slices"
 	"time"
 
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/provider"
-	"smppbridge/bridge/state"
 	"smppbridge/configs"
 	"smppbridge/store"
 )
 
 // These constants control the polling of sent messages that have no delivery report.
 const (
-	pollEvery      = time.Second
-	pollPage       = 256 // messages per page (see pollOnce)
 	minPollBackoff = time.Minute
 	maxPollBackoff = time.Hour
 	pollAgeDivisor = 8              // backoff after a failed query = message age / pollAgeDivisor
@@ -53,36 +48,11 @@ func retryPoll(age time.Duration) time.Duration {
 	return min(max(age/pollAgeDivisor, minPollBackoff), maxPollBackoff)
 }
 
-// A poller queries the provider about messages that have no delivery report. When a message
-// reaches the age reportWithin, the poller gives up and sets the final state "unknown".
-type poller struct {
-	outcomes *Outcomes
-	pool     *queryPool
-	cursor   store.DueCursor // where the next pollOnce starts its second page
-
-	earlyCursor store.DueCursor // where the next askEarly starts
-	askedEarly  map[store.Number]earlyQuery
-}
-
-func newPoller(o *Outcomes) *poller {
-	return &poller{outcomes: o, pool: newQueryPool(o), askedEarly: make(map[store.Number]earlyQuery)}
-}
-
-// poll runs a poller while this node is the leader.
-func (o *Outcomes) poll(ctx context.Context) error {
-	p := newPoller(o)
-	defer p.pool.wait()
-	return state.Every(ctx, pollEvery, nil, func() {
-		if err := errors.Join(p.pollOnce(ctx), p.askEarly(ctx)); err != nil && ctx.Err() == nil {
-			o.node.Log.WarnContext(ctx, "cannot poll for missing delivery reports", "err", err)
-		}
-	})
-}
-
 // The type unreported describes a sent message that has no delivery report.
 type unreported struct {
-	store.DueItem
-	attempt store.Attempt
+	*store.DueItem
+	attempt *store.Attempt
+	early   bool // its first regular poll is not due yet
 	age     time.Duration
 	waited  time.Duration // the age, without the time during which the cluster was down
 }
@@ -94,59 +64,16 @@ type queryKey struct {
 	single       store.Number // a message that cannot share a query, or 0
 }
 
-// A pollRound holds the messages of one call of pollOnce.
-type pollRound struct {
-	findings            // the messages that end without a query
-	order    []queryKey // keys of the groups, longest-waiting first
-	groups   map[queryKey][]unreported
-	early    bool // the round of askEarly
+// A pollGroup holds the messages of one query.
+type pollGroup struct {
+	queryKey
+	policy   *policy.Policy
+	messages []unreported
+	// canSlowDown is true if the route's rate could still be lowered when the query was planned.
+	canSlowDown bool
 }
 
-// pollOnce polls two pages of due messages. The first page always holds the oldest messages.
-// Those messages can get stuck if their route has reached its query limit. The second page
-// keeps them from blocking other routes: it moves forward in each round, and cycles through the
-// remaining messages.
-func (p *poller) pollOnce(ctx context.Context) error {
-	pol, ok := p.outcomes.policy.LoadLatest()
-	if !ok {
-		return nil
-	}
-	now := p.outcomes.node.Clock().UnixMilli()
-	r := &pollRound{findings: findings{policy: pol}, groups: make(map[queryKey][]unreported)}
-	items, end, err := p.outcomes.node.Store.DueOf(store.ActionReport, "", store.DueCursor{}, now, pollPage)
-	if err != nil || len(items) == 0 {
-		return err
-	}
-	if len(items) == pollPage {
-		if p.cursor.At < end.At || p.cursor.At == end.At && p.cursor.Number < end.Number {
-			p.cursor = end
-		}
-		more, place, err := p.outcomes.node.Store.DueOf(store.ActionReport, "", p.cursor, now, pollPage)
-		if err != nil {
-			return err
-		}
-		if p.cursor = place; len(more) < pollPage {
-			p.cursor = store.DueCursor{}
-		}
-		items = append(items, more...)
-	}
-	for i := range items {
-		u, err := p.describe(&items[i])
-		if err != nil {
-			return err
-		}
-		p.addToGroup(r, &u)
-	}
-	return p.askGroups(ctx, r)
-}
-
-func (p *poller) describe(it *store.DueItem) (unreported, error) {
-	a, err := p.outcomes.node.Store.Attempt(it.Status.Attempt)
-	if err != nil {
-		return unreported{}, fmt.Errorf("attempt %d of message %s: %w", it.Status.Attempt, it.Number, err)
-	}
-	return unreported{*it, a, p.outcomes.node.Age(store.FromMillis(a.Begun)), p.outcomes.waited(a.Begun)}, nil
-}
+func (g *pollGroup) qps() int { return queryQPS(g.policy, g.route) }
 
 // addToGroup adds a message to its query group. A message that has waited too long gets the
 // final state "unknown" instead.
@@ -158,18 +85,22 @@ func (p *poller) addToGroup(r *pollRound, u *unreported) {
 		p.endUnknown(&r.findings, u)
 		return
 	}
-	a := &u.attempt
+	a := u.attempt
 	key := queryKey{route: a.Route, phone: u.Message.Phone, day: (a.Begun + policy.ChinaOffsetMillis) / queryDay.Milliseconds()}
 	if a.Route == configs.RouteDryRun || p.outcomes.querierOf(a.Route) != nil || p.outcomes.callTime(a).IsZero() {
 		// This message needs its own query. Either its send date is unknown, or its provider
 		// cannot list all SMS of a day.
 		key.single = u.Number
 	}
-	if len(r.groups[key]) == 0 {
-		r.order = append(r.order, key)
+	g := r.groups[key]
+	if g == nil {
+		g = &pollGroup{queryKey: key, policy: r.policy}
+		g.canSlowDown = p.outcomes.queries.rate(g.route, g.qps()) > minSlowedQPS
+		r.groups[key] = g
+		r.order = append(r.order, g)
 	}
-	if len(r.groups[key]) < maxGroupSize {
-		r.groups[key] = append(r.groups[key], *u)
+	if len(g.messages) < maxGroupSize {
+		g.messages = append(g.messages, *u)
 	}
 }
 
@@ -180,42 +111,16 @@ func (p *poller) endUnknown(f *findings, u *unreported) {
 		Number: u.Number, Revision: u.Status.Revision, Ending: store.EndUnknown, Err: errCodeUncertain})
 }
 
-// askGroups starts one query per group, urgent messages first, within the query rate limit of each
-// route. It skips routes that do not answer. Skipped groups are tried again in a later round.
-func (p *poller) askGroups(ctx context.Context, r *pollRound) error {
-	var urgent, others []queryKey
-	for _, key := range r.order {
-		if slices.ContainsFunc(r.groups[key], func(u unreported) bool { return isUrgent(r.policy, &u.Message) }) {
-			urgent = append(urgent, key)
-		} else {
-			others = append(others, key)
-		}
-	}
-	for _, key := range append(urgent, others...) {
-		if !p.outcomes.queries.responsive(key.route) || !p.outcomes.queries.take(key.route, queryQPS(r.policy, key.route)) {
-			continue
-		}
-		job := queryJob{route: key.route, ask: func(ctx context.Context, f *findings) error { return p.askGroup(ctx, r, key, f) }}
-		for _, u := range r.groups[key] {
-			job.subjects = append(job.subjects, u.Number)
-			if r.early {
-				p.askedEarly[u.Number] = earlyQuery{u.age, u.DueAt}
-			}
-		}
-		p.pool.start(ctx, job)
-	}
-	return p.outcomes.commitFindings(ctx, &r.findings)
-}
-
 // askGroup makes one query and decides the next step for each message of the group.
-func (p *poller) askGroup(ctx context.Context, r *pollRound, key queryKey, f *findings) error {
+func (p *poller) askGroup(ctx context.Context, g *pollGroup, f *findings) error {
 	var group []unreported
-	for _, u := range r.groups[key] {
-		stale, err := p.outcomes.isStale(&u.DueItem)
+	for _, u := range g.messages {
+		stale, err := p.outcomes.isStale(u.DueItem)
 		if err != nil {
 			return err
 		}
-		if !stale {
+		askedMeanwhile := u.early && !p.askedEarly.isDue(&u)
+		if !stale && !askedMeanwhile {
 			group = append(group, u)
 		}
 	}
@@ -223,18 +128,27 @@ func (p *poller) askGroup(ctx context.Context, r *pollRound, key queryKey, f *fi
 		return nil
 	}
 	began := p.outcomes.node.Steady()
-	found, err := p.find(ctx, r.policy, key, group)
+	found, err := p.find(ctx, g.policy, g.queryKey, group)
 	if ctx.Err() != nil {
 		return ctx.Err()
 	}
-	p.outcomes.queries.noteResult(key.route, err, p.outcomes.node.Steady().Sub(began))
+	p.outcomes.queries.noteResult(g.route, err, p.outcomes.node.Steady().Sub(began))
+	if g.canSlowDown && isThrottled(err) {
+		return nil // The route's rate was too high, so the messages stay due without a backoff.
+	}
 	if err != nil && !errors.Is(err, provider.ErrCannotAsk) {
-		p.outcomes.node.Log.InfoContext(ctx, "cannot query messages without a report", "route", key.route, "count", len(group), "err", err)
+		p.outcomes.node.Log.InfoContext(ctx, "cannot query messages without a report", "route", g.route, "count", len(group), "err", err)
 	}
 	for i := range group {
-		p.decide(f, r.early, &group[i], found[group[i].attempt.OutID], err)
+		p.decide(f, &group[i], found[group[i].attempt.OutID], err)
 	}
 	return nil
+}
+
+// isThrottled reports whether the provider has rejected a query because of its rate limit.
+func isThrottled(err error) bool {
+	var rejection interface{ Throttled() bool }
+	return errors.As(err, &rejection) && rejection.Throttled()
 }
 
 // find queries the provider about the attempts of a group. The results are keyed by OutId, the
@@ -243,7 +157,7 @@ func (p *poller) askGroup(ctx context.Context, r *pollRound, key queryKey, f *fi
 func (p *poller) find(ctx context.Context, pol *policy.Policy, key queryKey, group []unreported) (map[string]provider.Found, error) {
 	first, last := group[0].attempt.Begun, group[0].attempt.Begun
 	if len(group) == 1 {
-		a := &group[0].attempt
+		a := group[0].attempt
 		if q := p.outcomes.querierOf(a.Route); q != nil {
 			found, err := q.Query(ctx, newQuery(pol, a, &group[0].Message, p.outcomes.callTime(a)))
 			return map[string]provider.Found{a.OutID: found}, err
@@ -262,7 +176,7 @@ func (p *poller) find(ctx context.Context, pol *policy.Policy, key queryKey, gro
 		}
 	}
 	for i := 0; i < len(group) && err == nil; i++ {
-		if a := &group[i].attempt; !found[a.OutID].Known {
+		if a := group[i].attempt; !found[a.OutID].Known {
 			found[a.OutID], err = p.outcomes.findAmong(ctx, pol, a, key.phone, sent)
 		}
 	}
@@ -271,18 +185,21 @@ func (p *poller) find(ctx context.Context, pol *policy.Policy, key queryKey, gro
 
 // decide records the next step for a message after a query. The provider has already accepted
 // the message, so it is never resent, even if the query found nothing.
-func (p *poller) decide(f *findings, early bool, u *unreported, found provider.Found, err error) {
+func (p *poller) decide(f *findings, u *unreported, found provider.Found, err error) {
 	item := store.FoundItem{Number: u.Number, Revision: u.Status.Revision}
 	wait := NextPoll(u.age)
 	if err == nil && found.Final {
 		p.outcomes.sources.noteAnswer(u.attempt.Route)
 	}
+	if u.early {
+		p.askedEarly.note(u)
+	}
 	switch {
-	case early && err == nil && found.Final:
+	case u.early && err == nil && found.Final:
 		p.outcomes.metrics.polled(pollEnded)
-		f.reports = append(f.reports, reportFound(&u.DueItem, &u.attempt, found))
+		f.reports = append(f.reports, reportFound(u.DueItem, u.attempt, found))
 		return
-	case early:
+	case u.early: // Any other answer proves nothing so soon, and leaves the regular polls as they are.
 		return
 	case errors.Is(err, provider.ErrCannotAsk): // the route cannot be queried, so wait for a delivery report
 		wait = reportWithin - u.waited
@@ -292,7 +209,7 @@ func (p *poller) decide(f *findings, early bool, u *unreported, found provider.F
 	case found.Final:
 		p.outcomes.metrics.polled(pollEnded)
 		p.outcomes.metrics.unreported(u.age)
-		f.reports = append(f.reports, reportFound(&u.DueItem, &u.attempt, found))
+		f.reports = append(f.reports, reportFound(u.DueItem, u.attempt, found))
 		return
 	case u.age >= reportWithin:
 		p.endUnknown(f, u)

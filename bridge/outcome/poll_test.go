@@ -143,10 +143,8 @@ func TestStuckRouteBlocksNoPoll(t *testing.T) {
 			}
 			p := newPoller(r.Outcomes)
 			for range 2 {
-				if err := p.pollOnce(t.Context()); err != nil {
-					t.Fatal(err)
-				}
-				p.pool.wait()
+				p.pollOnce(t.Context())
+				p.wait()
 			}
 			if !slices.Equal(r.api.asked, []string{"other"}) {
 				t.Errorf("queries went to %v, want one to the other route", r.api.asked)
@@ -177,9 +175,9 @@ func TestMessagesToOnePhoneShareAQuery(t *testing.T) {
 				r.call(tt.route, acceptedAs("8^0"), rigMessage()),
 			}
 			tt.change(r)
-			p, round := poller{outcomes: r.Outcomes}, pollRound{groups: map[queryKey][]unreported{}}
+			p, round := poller{outcomes: r.Outcomes}, pollRound{findings: findings{policy: r.pol}, groups: map[queryKey]*pollGroup{}}
 			for _, a := range calls {
-				p.addToGroup(&round, &unreported{DueItem: *r.item(a.Members[0].Number), attempt: a})
+				p.addToGroup(&round, &unreported{DueItem: r.item(a.Members[0].Number), attempt: &a})
 			}
 			if got := len(round.order); got != tt.want {
 				t.Errorf("queries = %d, want %d", got, tt.want)
@@ -204,7 +202,7 @@ func TestPollTakesOnlyAFinalResult(t *testing.T) {
 	} {
 		inRig(t, tt.name, func(t *testing.T, r *rig) {
 			p, round := newPoller(r.Outcomes), findings{}
-			p.decide(&round, tt.early, &unreported{attempt: store.Attempt{Route: "api"}}, tt.found, tt.err)
+			p.decide(&round, &unreported{DueItem: new(store.DueItem), early: tt.early, attempt: &store.Attempt{Route: "api"}}, tt.found, tt.err)
 			overdue := int(testutil.ToFloat64(r.metrics.ages.WithLabelValues(ageLabel(0))))
 			if len(round.reports) != tt.reports || overdue != tt.overdue {
 				t.Errorf("reports = %d, counted as overdue = %d; want %d and %d", len(round.reports), overdue, tt.reports, tt.overdue)

@@ -2,6 +2,7 @@ package outcome
 
 import (
 	"errors"
+	"math"
 	"sync"
 	"time"
 
@@ -20,6 +21,17 @@ const (
 	// A failed query counts as unanswered if it took at least slowQuery. Faster failures are
 	// not counted, because they do not delay other queries.
 	slowQuery = time.Second
+
+	// probeQPS is the rate of polls after a skipPeriod, until the route answers again.
+	probeQPS = 1
+
+	// A provider may allow fewer queries than query_qps. After maxFailures failed queries in a row, the
+	// route's rate is halved for slowPeriod, at most once per queryWindow and not below minSlowedQPS.
+	maxFailures  = 8
+	slowPeriod   = time.Minute
+	minSlowedQPS = 20
+
+	urgentShare = 0.5 // the part of a route's rate for which urgent messages have priority
 )
 
 // errUnresponsive means that a query was skipped because the route has not answered recently.
@@ -27,8 +39,8 @@ var errUnresponsive = errors.New("the route does not answer queries")
 
 // A queryBudget limits the status queries per second on each route. Queries about API calls
 // with an unknown outcome are always allowed, but count against the limit. Polls for missing
-// delivery reports can use only the remaining capacity. A queryBudget also tracks unresponsive
-// routes.
+// delivery reports can use only the remaining capacity, except for the early queries of urgent
+// messages. A queryBudget also tracks unresponsive routes.
 type queryBudget struct {
 	steady func() time.Time
 
@@ -37,8 +49,14 @@ type queryBudget struct {
 }
 
 type queryBucket struct {
-	left float64
-	at   time.Time // time of the last refill
+	qps        int // the route's query_qps
+	left       float64
+	urgentLeft float64   // what remains of urgentShare
+	at         time.Time // time of the last refill
+
+	failures  int       // number of failed queries in a row
+	slowedQPS int       // the lowered rate
+	slowedAt  time.Time // when the rate was last lowered
 
 	unanswered int       // number of unanswered queries in a row
 	skipUntil  time.Time // the route is skipped until this time
@@ -64,8 +82,29 @@ func (q *queryBudget) take(route string, qps int) bool {
 func (q *queryBudget) spend(route string, qps int) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
+	q.fill(route, qps).spend()
+}
+
+// takeUrgent is like take, but also needs room in urgentShare. An early query may overdraw the
+// budget, so that no other queries delay it.
+func (q *queryBudget) takeUrgent(route string, qps int, early bool) bool {
+	q.mu.Lock()
+	defer q.mu.Unlock()
 	b := q.fill(route, qps)
-	b.left = max(b.left-1, -float64(qps)) // limit the deficit, so that one second of refill clears it
+	affordable := early || b.left >= 1
+	if b.urgentLeft < 1 || !affordable {
+		return false
+	}
+	b.urgentLeft--
+	b.spend()
+	return true
+}
+
+// rate returns the queries per second that a route may make now.
+func (q *queryBudget) rate(route string, qps int) int {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	return q.fill(route, qps).rate(q.steady())
 }
 
 // responsive reports whether a route may be queried. It returns false while the route is
@@ -91,7 +130,13 @@ func (q *queryBudget) noteResult(route string, err error, took time.Duration) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	b := q.buckets[route]
-	if err == nil || errors.Is(err, provider.ErrCannotAsk) || took < slowQuery {
+	failed := err != nil && !errors.Is(err, provider.ErrCannotAsk)
+	if failed {
+		b.noteFailure(q.steady())
+	} else {
+		b.failures = 0
+	}
+	if !failed || took < slowQuery {
 		b.unanswered, b.skipUntil = 0, time.Time{}
 		return
 	}
@@ -106,12 +151,43 @@ func (q *queryBudget) fill(route string, qps int) *queryBucket {
 	now := q.steady()
 	b := q.buckets[route]
 	if b == nil {
-		b = &queryBucket{left: float64(qps) * queryWindow.Seconds(), at: now}
+		b = &queryBucket{at: now.Add(-time.Hour)} // It starts full.
 		q.buckets[route] = b
 	}
-	b.left = min(b.left+float64(qps)*now.Sub(b.at).Seconds(), float64(qps)*queryWindow.Seconds())
+	b.qps = qps
+	rate := float64(b.rate(now))
+	b.left = refilled(b.left, rate, now.Sub(b.at))
+	b.urgentLeft = refilled(b.urgentLeft, rate*urgentShare, now.Sub(b.at))
 	b.at = now
 	return b
+}
+
+func refilled(tokens, rate float64, elapsed time.Duration) float64 {
+	capacity := math.Ceil(rate * queryWindow.Seconds())
+	return min(tokens+rate*elapsed.Seconds(), capacity)
+}
+
+func (b *queryBucket) spend() {
+	b.left = max(b.left-1, -float64(b.rate(b.at))) // limit the deficit, so that one second of refill clears it
+}
+
+func (b *queryBucket) rate(now time.Time) int {
+	switch {
+	case b.unanswered >= maxUnanswered:
+		return probeQPS
+	case now.Before(b.slowedAt.Add(slowPeriod)):
+		return min(b.slowedQPS, b.qps)
+	}
+	return b.qps
+}
+
+func (b *queryBucket) noteFailure(now time.Time) {
+	b.failures++
+	justSlowed := now.Before(b.slowedAt.Add(queryWindow))
+	if b.failures >= maxFailures && !justSlowed {
+		b.slowedQPS = max(b.rate(now)/2, minSlowedQPS)
+		b.slowedAt = now
+	}
 }
 
 // queryQPS returns how many queries per second a route may make. If the route was removed from
@@ -123,5 +199,5 @@ func queryQPS(p *policy.Policy, route string) int {
 	return defaultQueryQPS
 }
 
-// defaultQueryQPS is the default of a route's query_qps.
+// defaultQueryQPS is the lowest default of a route's query_qps.
 const defaultQueryQPS = 20

@@ -11,9 +11,9 @@ import (
 )
 
 const (
-	findParallel = 8  // maximum number of a pool's jobs that ask, not counting the slow ones
-	maxSlow      = 24 // maximum number of slow jobs that have given up their place
-	maxJobs      = 64 // maximum number of all its jobs, also of those that wait for their commit
+	findParallel = 8  // maximum number of a resolver's jobs that ask, not counting the slow ones
+	maxSlow      = 24 // maximum number of its slow jobs that have given up their place
+	jobsPerPlace = 8  // limits all jobs of a pool, including those that wait for their commit
 
 	// gatherFor is how long the resend of a batch's member waits for the others, so that they can share a call again.
 	gatherFor = 500 * time.Millisecond
@@ -64,11 +64,12 @@ func newSharedCommit() *sharedCommit {
 	return &sharedCommit{owner: make(chan struct{}, 1), done: make(chan struct{})}
 }
 
-func newQueryPool(o *Outcomes) *queryPool {
+// newQueryPool returns a pool in which at most places + slow jobs ask at once.
+func newQueryPool(o *Outcomes, places, slow int) *queryPool {
 	return &queryPool{
 		outcomes: o, next: newSharedCommit(),
-		jobs: make(chan struct{}, maxJobs), places: make(chan struct{}, findParallel),
-		slow: make(chan struct{}, maxSlow), committing: make(chan struct{}, 1),
+		jobs: make(chan struct{}, places*jobsPerPlace), places: make(chan struct{}, places),
+		slow: make(chan struct{}, slow), committing: make(chan struct{}, 1),
 	}
 }
 
@@ -139,7 +140,7 @@ func (p *queryPool) commit(ctx context.Context, f *findings) error {
 	p.mu.Lock()
 	shared := p.next
 	shared.add(f)
-	gathers := f.resendsBatch && len(shared.found) < maxJobs
+	gathers := f.resendsBatch && len(shared.found) < cap(p.jobs)
 	p.mu.Unlock()
 	if gathers {
 		select {

@@ -122,21 +122,21 @@ func TestSlowQueryDelaysOnlyItself(t *testing.T) {
 func TestNoQueryAfterAReportDuringTheWait(t *testing.T) {
 	for name, kind := range map[string]store.OutcomeKind{"uncertain calls": store.OutcomeUncertain, "polls": store.OutcomeAccepted} {
 		inRig(t, name, func(t *testing.T, r *rig) {
-			task := r.resolve
+			task, places := r.resolve, findParallel
 			if kind == store.OutcomeAccepted {
-				task = r.poll
+				task, places = r.poll, pollParallel
 			}
-			a := r.call("api", dueIn(kind, 0), rigBatch(findParallel+1)...)
+			a := r.call("other", dueIn(kind, 0), rigBatch(places+1)...)
 			report := sync.OnceFunc(func() {
-				last := store.DeliveryReport{Number: a.Members[findParallel].Number, Attempt: a.ID, Ending: store.EndDelivered}
+				last := store.DeliveryReport{Number: a.Members[places].Number, Attempt: a.ID, Ending: store.EndDelivered}
 				r.apply(&store.Report{Reports: []store.DeliveryReport{last}})
 			})
 			api := r.askSlowly(task, 4*time.Second, func(string) time.Duration {
 				report()
 				return time.Millisecond
 			})
-			if len(api.phones) != findParallel {
-				t.Errorf("queries went to %v, want none to the last of %d phones", api.phones, findParallel+1)
+			if len(api.phones) != places {
+				t.Errorf("queries went to %v, want none to the last of %d phones", api.phones, places+1)
 			}
 		})
 	}

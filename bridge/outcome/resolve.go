@@ -39,8 +39,8 @@ func (o *Outcomes) resolve(ctx context.Context) error {
 	changed, stop := o.node.Store.Watch(store.WatchResolve)
 	defer stop()
 	batches := newRefusedBatches()
-	all := resolver{outcomes: o, pool: newQueryPool(o), batches: batches}
-	urgent := resolver{outcomes: o, pool: newQueryPool(o), batches: batches, urgent: true}
+	all := resolver{outcomes: o, pool: newQueryPool(o, findParallel, maxSlow), batches: batches}
+	urgent := resolver{outcomes: o, pool: newQueryPool(o, findParallel, maxSlow), batches: batches, urgent: true}
 	var g errgroup.Group
 	g.Go(func() error { return all.run(ctx, changed) })
 	g.Go(func() error { return urgent.run(ctx, nil) })
