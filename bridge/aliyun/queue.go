@@ -66,6 +66,16 @@ func NewQueues(log *slog.Logger, reg prometheus.Registerer) (*Queues, error) {
 	return &Queues{log: log, now: time.Now, metrics: m, changed: make(chan struct{})}, nil
 }
 
+// NewQueues is like the function [NewQueues], but the queues connect with c's Config.Dial.
+func (c *Client) NewQueues(log *slog.Logger, reg prometheus.Registerer) (*Queues, error) {
+	queues, err := NewQueues(log, reg)
+	if err != nil {
+		return nil, err
+	}
+	queues.dial = c.dial
+	return queues, nil
+}
+
 // Set replaces all queues. On an error, nothing changes.
 func (q *Queues) Set(list []Queue) error {
 	var readers []*queueReader
@@ -118,7 +128,8 @@ func (q *Queues) newReaders(cfg Queue) (list []*queueReader, err error) {
 				url: service.JoinPath("queues", of.queue, "messages"), client: dialServiceClient(proxy, q.dial), now: q.now,
 			},
 			token: &queueToken{
-				url: tokens, client: dialServiceClient(tokenProxy, q.dial), credentials: cfg.Credentials, kind: of.kind, queue: of.queue, now: q.now,
+				lock: make(chan struct{}, 1),
+				url:  tokens, client: dialServiceClient(tokenProxy, q.dial), credentials: cfg.Credentials, kind: of.kind, queue: of.queue, now: q.now,
 			},
 		}
 		r.token.fetched = func(err error) { r.metrics.request(r, requestToken, err) }

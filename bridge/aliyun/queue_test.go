@@ -146,7 +146,7 @@ func TestQueueTokenIsRenewed(t *testing.T) {
 		respond(200, `{"Code":"OK","MessageTokenDTO":{"AccessKeyId":"STS.1","AccessKeySecret":"s","SecurityToken":"t","ExpireTime":"`+end+`"}}`)(w, r)
 	})
 	u, _ := url.Parse(srv.URL + "/")
-	token := &queueToken{url: u, client: newServiceClient(nil), credentials: testKeys(t), kind: queueOfReports, queue: "q", now: func() time.Time { return now }}
+	token := &queueToken{lock: make(chan struct{}, 1), url: u, client: newServiceClient(nil), credentials: testKeys(t), kind: queueOfReports, queue: "q", now: func() time.Time { return now }}
 	steps := []struct {
 		name  string
 		after time.Duration
@@ -235,7 +235,7 @@ func readerOf(t *testing.T, c *queueClient) *queueReader {
 	}
 	keys, _ := newKeys("id", "secret", "")
 	return &queueReader{name: "q", kind: queueOfReports, client: c, log: q.log, now: time.Now, metrics: q.metrics,
-		token: &queueToken{now: time.Now, last: session{keys, time.Now().Add(time.Hour)}}}
+		token: &queueToken{lock: make(chan struct{}, 1), now: time.Now, last: session{keys, time.Now().Add(time.Hour)}}}
 }
 
 // The queue service may fail, or may answer a long poll immediately with no messages. In both
@@ -319,7 +319,7 @@ func TestQueueTokenWhileItStops(t *testing.T) {
 	})
 	u, _ := url.Parse(srv.URL + "/")
 	ctx, cancel := context.WithCancel(t.Context())
-	token := &queueToken{url: u, client: newServiceClient(nil), credentials: testKeys(t), kind: queueOfReports, queue: "q", now: time.Now,
+	token := &queueToken{lock: make(chan struct{}, 1), url: u, client: newServiceClient(nil), credentials: testKeys(t), kind: queueOfReports, queue: "q", now: time.Now,
 		fetched: func(error) { cancel() }}
 	if keys, err := token.keys(ctx); err == nil && keys.reveal == nil {
 		t.Error("got neither credentials nor an error")

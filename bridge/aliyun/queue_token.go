@@ -7,7 +7,6 @@ import (
 	"net/http"
 	"net/url"
 	"strings"
-	"sync"
 	"time"
 
 	"smppbridge/bridge/aliyun/acs"
@@ -58,16 +57,18 @@ type queueToken struct {
 	now         func() time.Time
 	fetched     func(err error) // optional metrics hook, called after each request
 
-	mu          sync.Mutex    // held during a fetch, so that concurrent callers share its result
-	last        session       // guarded by mu
-	renewBefore time.Duration // how long before expiry the renewal starts (guarded by mu)
-	retryAt     time.Time     // when to retry a failed renewal (guarded by mu)
+	// lock has capacity 1, and guards the fields below. It is held during a fetch, so that concurrent
+	// callers share its result. Waiting for a mutex instead would stop the clock of tests in fake time.
+	lock        chan struct{}
+	last        session
+	renewBefore time.Duration // how long before expiry the renewal starts
+	retryAt     time.Time     // when to retry a failed renewal
 }
 
 // keys returns valid credentials and renews them if needed. Its errors are safe to log.
 func (t *queueToken) keys(ctx context.Context) (Keys, error) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
+	t.lock <- struct{}{}
+	defer func() { <-t.lock }()
 	now := t.now()
 	left := t.last.expires.Sub(now)
 	if t.last.keys.reveal != nil && (left >= t.renewBefore || left > 0 && now.Before(t.retryAt)) {
@@ -91,8 +92,8 @@ func (t *queueToken) keys(ctx context.Context) (Keys, error) {
 // invalidate discards credentials that the service rejected. It does nothing if they have
 // already been replaced.
 func (t *queueToken) invalidate(keys Keys) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
+	t.lock <- struct{}{}
+	defer func() { <-t.lock }()
 	if t.last.keys.reveal != nil && t.last.keys.reveal() == keys.reveal() {
 		t.last = session{}
 	}

@@ -82,11 +82,10 @@ func (c *Client) FindReport(ctx context.Context, cfg Queue, matches func(provide
 
 // queueReaders returns readers that neither log nor count.
 func (c *Client) queueReaders(cfg Queue) ([]*queueReader, error) {
-	queues, err := NewQueues(nil, nil)
+	queues, err := c.NewQueues(nil, nil)
 	if err != nil {
 		return nil, err
 	}
-	queues.dial = c.dial
 	return queues.newReaders(cfg)
 }
 

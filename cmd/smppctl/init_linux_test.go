@@ -8,6 +8,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"os/exec"
+	"reflect"
 	"regexp"
 	"strings"
 	"syscall"
@@ -46,6 +47,28 @@ func initArgs(t *testing.T, sim *aliyunsim.Server, secret string) (args []string
 	key, dir := t.TempDir()+"/AccessKey.csv", t.TempDir()+"/node"
 	cli.Must(os.WriteFile(key, []byte("\ufeffAccessKey ID,AccessKey Secret\r\nLTAI5tKey,"+secret+"\r\n"), 0o644))
 	return []string{"init", "--dir", dir, "--key-file", key, "--endpoint", api.Listener.Addr().String(), "--plain", "--listen", daemontest.FreeAddr(t)}, dir
+}
+
+// The volume tests of package nodetest cannot run init, so they use a copy of its policy.
+func TestInitWritesTheMeasuredPolicy(t *testing.T) {
+	const copyPath = "../smppbridged/internal/nodetest/testdata/init_policy.yaml"
+	cfg := aliyunsim.DevConfig()
+	cfg.Accounts[0].Keys[0].ID = "LTAI5tKey"
+	sim, err := aliyunsim.New(cfg)
+	cli.Must(err)
+	args, dir := initArgs(t, sim, daemontest.SimSecret)
+	if out, err := runCommand(t, "", append(args, "--yes")...); err != nil {
+		t.Fatalf("init: output = %q, error = %v", out, err)
+	}
+	written, err := configs.LoadPolicy(dir + "/policy.yaml")
+	cli.Must(err)
+	text, err := os.ReadFile(copyPath)
+	cli.Must(err)
+	fill := strings.NewReplacer("HASH", written.Accounts[0].PasswordHash, "ENDPOINT", written.Routes[0].Endpoint)
+	copied, err := configs.ParsePolicy(copyPath, []byte(fill.Replace(string(text))))
+	if err != nil || !reflect.DeepEqual(written, copied) {
+		t.Errorf("init wrote %+v\n%s has %+v, error = %v", written, copyPath, copied, err)
+	}
 }
 
 // Two commands lead from an empty folder to a receipt at a third-party client. Then the node names

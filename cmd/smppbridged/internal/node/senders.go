@@ -41,7 +41,7 @@ func newDysmsapiKind(n *Node) (k kinds.Kind, err error) {
 	if n.Sender, err = aliyun.New(cfg); err != nil {
 		return k, err
 	}
-	if n.queues, err = aliyun.NewQueues(n.log, n.Registry); err != nil {
+	if n.queues, err = n.Sender.NewQueues(n.log, n.Registry); err != nil {
 		return k, err
 	}
 	return kinds.Kind{

@@ -118,10 +118,14 @@ func Subtest(t *testing.T, name string, test func(*testing.T)) (passed bool) {
 // race detector.
 func NeedsRealTime(t *testing.T) {
 	t.Helper()
-	build, ok := debug.ReadBuildInfo()
-	if !ok || !slices.Contains(build.Settings, debug.BuildSetting{Key: "-race", Value: "true"}) {
+	if !hasRaceDetector() {
 		daemontest.SkipIfShort(t)
 	}
+}
+
+func hasRaceDetector() bool {
+	build, ok := debug.ReadBuildInfo()
+	return ok && slices.Contains(build.Settings, debug.BuildSetting{Key: "-race", Value: "true"})
 }
 
 // runInRealTime runs a parallel subtest that [NeedsRealTime]. It waits for all serial subtests.

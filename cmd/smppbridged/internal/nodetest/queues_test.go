@@ -34,8 +34,7 @@ func newQueueSimulator(t *testing.T, faults ...aliyunsim.Fault) (*aliyunsim.Serv
 	return sim, ServeSimulator(t, sim)
 }
 
-// readsQueues configures a node to read the queues of the simulator at addr. The reader uses
-// real sockets, so the test needs real time.
+// readsQueues configures a node to read the queues of the simulator at addr.
 func readsQueues(addr string) func(*node.Options) {
 	return func(o *node.Options) {
 		o.Policy = bytes.Replace(o.Policy, []byte("accounts:"), fmt.Appendf(nil,
