@@ -7,14 +7,16 @@
 #
 # Read from the environment:
 #   OLD             a checkout of another version: bench_old.sh compares it with this one, and nothing else is measured
-#   BENCH_PARTS     parts to measure (accepts latency http end-to-end sustained search snapshot away failover)
+#   BENCH_PARTS     parts to measure (defaults accepts latency http end-to-end sustained search snapshot away failover)
 #   BENCH_RUNS      runs of each measurement (3)
 #   BENCH_SECONDS   length of an accept run (10)
 #   BENCH_RATE      messages per second for the latency of one node (20000)
 #   BENCH_3RATE     the same for three nodes (10000)
 #   BENCH_HTTP_RATE the same for the HTTP API of one node (10000)
 #   BENCH_MESSAGES  messages of an end-to-end run (50000)
-#   BENCH_SUSTAINED messages at full load for the sustained rate (150000)
+#   BENCH_LIST      notifications of a list with default settings (20000)
+#   BENCH_SUSTAINED messages in each of the consecutive lists for the sustained rate (150000)
+#   BENCH_SUSTAINED_SECONDS  minimum length of that run, and of the single calls with default settings (60)
 #   BENCH_SEARCH_RATE  messages per second during the search, and for the CPU time with the import (5000)
 #   BENCH_SEARCH_AFTER seconds of that load before the first search (10)
 #   BENCH_STATE     messages in the state that is streamed to an emptied node (3200000:
@@ -31,7 +33,7 @@ set -euo pipefail
 old=${OLD:+$(realpath -m -- "$OLD")}
 cd "$(dirname "$0")/../.."
 
-parts=${BENCH_PARTS:-accepts latency http end-to-end sustained search snapshot away failover}
+parts=${BENCH_PARTS:-defaults accepts latency http end-to-end sustained search snapshot away failover}
 runs=${BENCH_RUNS:-3}
 seconds=${BENCH_SECONDS:-10}
 rate=${BENCH_RATE:-20000}
@@ -39,6 +41,8 @@ rate3=${BENCH_3RATE:-10000}
 http_rate=${BENCH_HTTP_RATE:-10000}
 messages=${BENCH_MESSAGES:-50000}
 sustained_messages=${BENCH_SUSTAINED:-150000}
+sustained_seconds=${BENCH_SUSTAINED_SECONDS:-60}
+list=${BENCH_LIST:-20000}
 search_rate=${BENCH_SEARCH_RATE:-5000}
 search_after=${BENCH_SEARCH_AFTER:-10}
 state=${BENCH_STATE:-3200000}
@@ -56,11 +60,12 @@ export SMPP_PASSWORD=secret # password of the accounts of `smppbridged dev`
 
 work=$(mktemp -d "${BENCH_DIR:-$bin}/bench.XXXXXX")
 pid=    # process id of the running server, if any
-pids=() # process ids of the cluster, by node number
+pids=() # process ids of the cluster by node number, or of the simulator and the load generators
 trap 'stop_server; stop_cluster; rm -rf "$work"' EXIT
 trap 'exit 130' INT TERM
 
 . cmd/smppload/bench_nodes.sh
+. cmd/smppload/bench_defaults.sh
 
 fail() {
 	echo "bench: $*" >&2
@@ -267,7 +272,7 @@ end_to_end() {
 		load batched --messages "$messages" --duration 0 --registered --receipts-within 10m
 		stop_server
 		start_node
-		load single --system-id otp --ucs2 --text '您的验证码是{code}，5分钟内有效，请勿泄露。' \
+		load single --system-id otp --ucs2 --text "$code_text" \
 			--messages "$messages" --duration 0 --registered --receipts-within 10m
 		stop_server
 	done
@@ -280,24 +285,33 @@ imported() {
 		! grep -q behind_seconds "$work/page.json"
 }
 
-# until_imported NAME MESSAGES FLAG... sends messages with receipts through a new node, until its journal
-# has imported them all. It records the rate, and the node's CPU time for a message.
+# until_imported NAME SECONDS MESSAGES FLAG... sends lists of MESSAGES with receipts through a new node for
+# at least SECONDS, and waits until its journal has imported them all. It records the duration, the rate,
+# and the node's CPU time for a message.
 until_imported() {
-	local began
+	local began ticks ms=-1 sent=0
+	local most_stolen=100 # A repeated list would count towards the time, but not the messages.
 	start_node --http "$(http_of 1)"
 	load warm-up --messages 9 --duration 0 --dest-prefix 139 # the first bind checks a password hash
 	began=$(date +%s%3N)
-	load "$1" --messages "$2" --duration 0 --registered --receipts-within 10m "${@:3}"
+	ticks=$(node_ticks)
+	while [ "$ms" -lt $((1000 * $2)) ]; do
+		load "$1" --first "$sent" --messages "$3" --duration 0 --registered --receipts-within 10m "${@:4}"
+		sent=$((sent + $3))
+		ms=$(($(date +%s%3N) - began))
+	done
 	await 600 imported
-	echo $((1000 * $2 / ($(date +%s%3N) - began))) >>"$work/$1.imported_per_second"
-	echo $((1000000 * ($(node_ticks) - ticks_before) / $(getconf CLK_TCK) / $2)) >>"$work/$1.node_us"
+	ms=$(($(date +%s%3N) - began))
+	echo $((ms / 1000)) >>"$work/$1.seconds"
+	echo $((1000 * sent / ms)) >>"$work/$1.imported_per_second"
+	echo $((1000000 * ($(node_ticks) - ticks) / $(getconf CLK_TCK) / sent)) >>"$work/$1.node_us"
 	stop_server
 }
 
 # sustained NAME measures the rate that a node can keep up, and the cost of a message at a steady rate.
 sustained() {
-	until_imported "$1-full" "$sustained_messages"
-	until_imported "$1-steady" $((10 * search_rate)) --rate "$search_rate"
+	until_imported "$1-full" "$sustained_seconds" "$sustained_messages"
+	until_imported "$1-steady" 0 $((10 * search_rate)) --rate "$search_rate"
 }
 
 # search_under_load NAME sends messages with receipts at a steady rate. Five times, it runs
@@ -338,6 +352,7 @@ fi
 loadavg=$(cut -d ' ' -f 1 /proc/loadavg)
 streamed=-
 
+if wanted defaults; then defaults; fi
 if wanted accepts; then accepts; fi
 if wanted latency; then latencies; fi
 if wanted http; then http_accepts; fi
@@ -350,6 +365,7 @@ if wanted failover; then failovers; fi
 
 cat <<END
 
+$("$nodes/smppbridged" version) on $(awk -F ': ' '/^model name/ { print $2; exit }' /proc/cpuinfo)
 $(nproc) processors shared with the load generator, $(uname -sr), $(stat -f -c %T "$work"); load average before: $loadavg
 9 binds, window 200, medians of $runs runs
 
@@ -393,6 +409,7 @@ cat <<END
 gen. us: processor time of the load generator per message. gen. late: how late the
 generator itself sent, 99 of 100; the latencies contain it.
 END
+if wanted defaults; then print_defaults; fi
 if [ -e "$work/single.completed_per_second" ]; then
 	awk -v node="$(median single completed_per_second)" -v sdk="$(median sdk ok_per_second)" -v spread="$(spread sdk ok_per_second)" \
 		'BEGIN { printf "The SDK alone against the same simulator: %.0f calls/s (%s); the node, one call each: %.0f%% of it.\n", sdk, spread, 100 * node / sdk }'

@@ -11,11 +11,13 @@
 #   BENCH_3RATE     the same for three nodes (10000)
 #   BENCH_CODES     one-time codes of the end-to-end run with one call per message (15000)
 #   BENCH_PARTS     parts to measure (search sustained memory end-to-end); "memory" is measured once
+#   BENCH_SUSTAINED_SECONDS  minimum length of the sustained run (0: one list)
 #   BENCH_SUSTAINED, BENCH_SEARCH_RATE, BENCH_SEARCH_AFTER, BENCH_MESSAGES, BENCH_PORT, BENCH_DIR, BENCH_STOLEN
 
 parts=${BENCH_PARTS:-search sustained memory end-to-end}
 runs=${BENCH_RUNS:-5}
 seconds=${BENCH_SECONDS:-2}
+sustained_seconds=${BENCH_SUSTAINED_SECONDS:-0}
 rate=${BENCH_RATE:-10000}
 rate3=${BENCH_3RATE:-10000}
 code_count=${BENCH_CODES:-15000}
