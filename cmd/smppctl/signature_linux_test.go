@@ -19,6 +19,9 @@ func TestCommandsFollowAReplacedSignature(t *testing.T) {
 	const replace = "signature replace 【速通银行】 阿里云测试"
 	wantParts(t, run("", replace), "+former_signatures:", "start afresh", "Nothing was changed")
 	wantParts(t, run("y\n", replace), "【速通银行】 is replaced with 【阿里云测试】")
+	run("", "policy rollback --yes")
+	wantParts(t, run("", "template explain --account shop 【速通银行】您好"), "signature 速通银行")
+	run("", replace+" --yes")
 	wantParts(t, run("", replace), "Nothing to change")
 	wantParts(t, run("", "template explain --account shop 【速通银行】您好"), "signature 阿里云测试")
 

@@ -93,7 +93,7 @@ func TestReplacementsEditThePolicy(t *testing.T) {
 	InFakeTime(t, func(t *testing.T) {
 		s := StartSystem(t)
 		c := userAt(t, s.HTTPAddr.String())
-		onlyOld := strings.NewReplacer(", "+newSign+"]", "]",
+		onlyOld := strings.NewReplacer(" ["+oldSign+", "+newSign+"]", "\n  - "+oldSign+" # in block style",
 			"system_id: otp,", "system_id: otp, signatures: ["+oldSign+"],",
 			"plain: true", "plain: true, signatures: ["+oldSign+"]")
 		postPolicy(s, adminapi.PolicyRequest{Document: onlyOld.Replace(string(s.Opts.Policy))}, 200)
