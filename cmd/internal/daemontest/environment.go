@@ -11,7 +11,7 @@ var callerEnvironment = os.Environ()
 
 // settings matches the names of the environment variables that change what the programs do.
 var settings = regexp.MustCompile(`^(ALIBABA_CLOUD_.*|SMPPCTL_.*|SMPP_PASSWORD|SMPPBRIDGE_TEST_.*|(CREDENTIALS|LOGS)_DIRECTORY|` +
-	`NOTIFY_SOCKET|DEBUG|(?i:(https?|no)_proxy))$`)
+	`NOTIFY_SOCKET|DEBUG|(?i:(https?|all|no)_proxy))$`)
 
 // ClearEnvironment removes the caller's settings, so that they cannot change a result. Call it
 // before the first test.
