@@ -5,6 +5,8 @@
 set -Eeuo pipefail
 trap 'echo "FAIL in line $LINENO: $BASH_COMMAND"; journalctl -u smppbridged -o cat | grep -v \"session\" | tail -n 25' ERR
 etc=/etc/smppbridge
+data=/var/lib/smppbridge
+manual=/usr/share/smppbridge/manual/en
 export SMPP_PASSWORD=secret
 
 step() { echo "== ${SECONDS}s: $*"; }
@@ -15,6 +17,7 @@ logged() { journalctl -u smppbridged -o cat | grep "$1"; }
 restarted() { [ "$(property MainPID)" != "$1" ] && ready; }
 binds_above() { [ "$(grep -c ok binds.log)" -gt "$1" ]; }
 remove_data() { rm -rf /var/{lib,log}/{,private/}smppbridge; }
+follow_doctor() { sed -n 's/.*-> Run: \(chown .*\)/\1/p' doctor.log | grep . | sh -ex; }
 
 wait_for() {
 	local deadline=$((SECONDS + 120))
@@ -109,6 +112,12 @@ systemctl enable --now smppbridged
 send
 wait_for grep -q DELIVRD /var/log/smppbridge/messages.log
 
+step "the sandbox applies"
+pid=$(property MainPID)
+[ "$(ps -o user:20= -p "$pid")" = smppbridge ]
+[ "$(grep -E '^(CapBnd|NoNewPrivs):' "/proc/$pid/status" | xargs)" = "CapBnd: 0000000000000000 NoNewPrivs: 1" ]
+if touch "/proc/$pid/root/var/lib/probe" 2>/dev/null; then false; fi
+
 step "restart"
 under_binds ok systemctl restart smppbridged
 step "kill -9, which cuts the binds in progress"
@@ -134,6 +143,7 @@ systemctl stop smppbridged
 port_closed
 smppctl doctor --offline >/dev/null
 
+. ./test_damage.sh
 . ./test_cluster.sh
 
 step "removal stops the node and keeps the data"

@@ -48,7 +48,7 @@ wait $! || true
 step "doctor's cures work"
 chown root /var/lib/smppbridge/state.db
 if smppctl doctor --offline >doctor.log; then false; fi
-sed -n 's/.*-> Run: \(chown .*\)/\1/p' doctor.log | sh -ex
+follow_doctor
 
 step "systemd 232"
 set_up_under 232
