@@ -1,7 +1,9 @@
 # make demo    sends four texts through one node and the simulator
 # make test    runs the Go tests; LONG=1 adds the slowest ones, and runs the long form of others
 #              PKG=./bridge/outcome tests only that package
+# make root-test  runs the Go tests that need root, and fails if one is skipped
 # make released  compares names, data and behaviour with the releases; it needs the git history
+#              SINCE=COMMIT compares the behaviour only with that release and later ones
 # make race    runs the race detector on the packages of a message's way; LONG=1 runs it on everything
 #              EXCEPT=./store leaves out that package
 # make check   runs the linters and "make race"; use it before a commit
@@ -14,6 +16,7 @@
 # make browser-check  checks scripts and styles against Chromium 69 and Firefox 68; console-test includes it
 # make interop runs third-party ESMEs against a node; INTEROPFLAGS=--install installs them (Debian, root)
 # make package builds .deb, .rpm and tarballs in bin/dist; VERSION=1.2.0 overrides their version
+# make package-test  tests the .deb under systemd (root); BOX_SUITE=trixie and BOX_ENGINE=qemu choose the guest
 # make image   builds the container image smppbridge:latest with podman or docker; ENGINE=docker chooses
 # make install installs below DESTDIR and PREFIX
 # make macos-check  compiles the programs for macOS
@@ -76,7 +79,7 @@ LINT_RUN = BROWSERSLIST='chrome 69, firefox 68' NODE_PATH=$(abspath $(LINT))/nod
 LIQUID_VERSION = 10.26.0
 LIQUID = $(BIN)/liquid-$(LIQUID_VERSION)/node_modules/liquidjs
 
-.PHONY: go-version install package image package-test build programs macos-check vulncheck test released history simulate race check fmt vet staticcheck imports demo run manual interop cluster-test setup-test monitoring-test console-test browser-check bench fuzz clean
+.PHONY: go-version install package image package-test build programs macos-check vulncheck test root-test released history simulate race check fmt vet staticcheck imports demo run manual interop cluster-test setup-test monitoring-test console-test browser-check bench fuzz clean
 
 # The licence texts are collected with the build, because the root who installs them may have no Go.
 # A missing text stops only a package or an image.
@@ -111,9 +114,9 @@ package: build
 image: go-version
 	GO='$(GO)' ENGINE='$(ENGINE)' systemd/package/image.sh
 
-# "BOX FOLDER COMMAND" must run COMMAND as root in a throwaway Debian 12 with systemd and acl, in a copy of FOLDER.
+# "BOX FOLDER COMMAND" must run COMMAND as root in a throwaway Debian with systemd and acl, in a copy of FOLDER.
+BOX ?= .ci/box
 package-test: package $(RELEASED_DAEMON) $(RELEASED_PACKAGE)
-	$(if $(BOX),,$(error BOX is not set; see the comment in the Makefile))
 	rm -rf $(BIN)/box && mkdir $(BIN)/box
 	cp $(BIN)/dist/*_amd64.deb $(BIN)/aliyunsim systemd/package/test* $(BIN)/box/
 ifneq ($(RELEASED),)
@@ -161,7 +164,7 @@ $(AXE):
 
 # RELEASEDFLAGS="-run Behaviour -seed 2" plays only the traffic, and mixes it differently; cmd/MAINTAINING.md has more flags.
 released: history build $(RELEASES:%=$(BIN)/released/%/smppbridged)
-	@out=$$($(GOTEST) -count=1 -v -parallel 6 ./cmd/internal/e2e/releasedtest -bin $(abspath $(BIN)) $(RELEASEDFLAGS) 2>&1); status=$$?; \
+	@out=$$($(GOTEST) -count=1 -v -parallel 6 ./cmd/internal/e2e/releasedtest -bin $(abspath $(BIN)) $(SINCE:%=-old %) $(RELEASEDFLAGS) 2>&1); status=$$?; \
 		printf '%s\n' "$$out" | grep -vE '^=== |^ +--- PASS'; exit $$status
 	$(if $(RELEASEDFLAGS),,$(GOTEST) -short $(RELEASED_TESTS))
 
@@ -201,6 +204,14 @@ else ifdef PKG
 else
 	@$(QUICK) $(GOTEST) -short $(filter-out $(LONG_ONLY),$(SLOWEST) $(PACKAGES))
 endif
+
+# Without root, these tests are skipped or check less.
+ROOT_PACKAGES = ./cmd/internal/runas ./cmd/smppctl/internal/doctor ./configs/credfile
+DISK_TESTS = $(shell grep -o '^func Test[[:alnum:]_]*' cluster/disk_test.go | cut -d ' ' -f 2 | paste -s -d '|')
+root-test: go-version
+	@out=$$($(GOTEST) -count=1 -v $(ROOT_PACKAGES) && $(GOTEST) -count=1 -v -run '^($(DISK_TESTS))$$' ./cluster); status=$$?; \
+		printf '%s\n' "$$out" | grep -vE '^=== |^ +--- PASS'; \
+		case $$out in *'--- SKIP'*) echo "root-test: a test was skipped"; exit 1 ;; esac; exit $$status
 
 SEEDS ?= 30
 FROM ?= 1
