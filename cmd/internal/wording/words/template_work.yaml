@@ -7,6 +7,7 @@ hidden.page: ["{1} The console's removal page is {2}", "{1}控制台的删除页
 hidden.remove: ["Remove {1}…", "删除 {1}…"]
 hidden.verdict: ["{1} takes the messages that match this template", "与此模板匹配的短信会优先使用 {1}"]
 hidden.added: ["The template {1} is added, but another one takes its messages", "已添加模板 {1}，但它的短信仍会使用另一个模板"]
+template.remove.add_first: ["If you are replacing this template, first add the new one for each account below. Otherwise, messages that are delivered today may be refused.", "如果是更换模板，请先为下列每个账号添加新模板，否则目前能正常发送的短信也可能被拒绝。"]
 template.remove.callers: ["Callers that name the code {1}, over HTTP or in an SMPP parameter, will be refused.", "通过 HTTP 或 SMPP 参数直接指定模板编号 {1} 的请求将被拒绝。"]
 template.remove.settings: ["Its settings do not carry over to another template: variable rules (vars, including shorten), caps, counterparts at other providers, class, numbers and the clients' wording.", "该模板的设置不会转到其他模板，包括变量规则（vars，含 shorten）、总量限制、其他服务商的对应模板、类别、号码范围和客户端措辞。"]
 
@@ -18,7 +19,8 @@ variables.effect: ["The bridge removes URLs, IP addresses, emoji and uncommon sy
 variables.rule: ["Kind {1}, {2} to {3} characters", "类型 {1}，{2} 至 {3} 个字符"]
 variables.none: ["This template has no variables.", "该模板没有变量。"]
 variables.only_free_text: ["Shorten only free text, such as an alarm, and never codes, amounts, numbers or times.", "只可截短告警内容之类的自由文本，切勿用于验证码、金额、号码或时间。"]
-variables.lost_words: ["Truncation drops the end of a value, even the words that report a failure. Give each outcome its own template.", "截短会丢掉取值的末尾，即使那里写着失败与否。请为每种结果单独申请模板。"]
+variables.lost_words: ["Truncation drops the end of a value, even the words that report a failure. Give each outcome its own template.", "截短会丢掉取值的末尾，哪怕那里写着任务失败。请为每种结果单独申请模板。"]
+variables.example: ["See an example", "查看示例"]
 variables.whole: ["If a value must arrive whole, have the client correct it, or use a template that allows it.", "如果取值必须完整送达，请让业务系统修正，或改用允许该取值的模板。"]
 variables.draft: ["Draft a template", "起草模板"]
 variables.done: ["The variables of {1} are saved", "已保存模板 {1} 的变量设置"]

@@ -84,11 +84,12 @@ func TestReplacedTemplateIsUsed(t *testing.T) {
 		pageOf("Tom您好，欢迎入职。").shows("037", "wider variable", removal)
 		pageOf(text).shows("044", "wider variable", removal)
 
+		user.browse(200, removal).shows("first add the new one")
 		user.browse(200, "/templates/SMS_6/add", "account", "otp").shows(warning, "may be refused: slow", removal, "verdict warn")
 		user.browse(200, "/templates/SMS_6").shows(warning, removal, "!no known problem")
 		wantTexts(t, user.expect(200, `POST /v1/templates {"template":"SMS_5"}`).body, "!hidden")
 		form := user.browse(200, removal)
-		form.shows(warning, "name the code SMS_5", "do not carry over")
+		form.shows(warning, "name the code SMS_5", "do not carry over", "!first add")
 		form.submit(200, "Remove the template")
 		Want(t, "receipt", c.Receipt(c.MustSubmit(Phone, text)).State, smpp.StateDelivered)
 		user.browse(200, "/templates/SMS_6").shows("!SMS_5")
