@@ -8,9 +8,9 @@ import (
 	"testing"
 )
 
-// The small file ends within the backup's first block.
+// The small file has pages below the root, but ends within the first block of the backup.
 func TestBackupReportsEachDamagedPageBeforeItWrites(t *testing.T) {
-	for _, messages := range []int{1, 300} {
+	for _, messages := range []int{15, 300} {
 		h := newHarness(t)
 		for range messages {
 			h.accept(message("shop"))
