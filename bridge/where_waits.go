@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"smppbridge/bridge/dispatch"
+	"smppbridge/bridge/internal/fault"
 	"smppbridge/bridge/internal/pauseall"
 	"smppbridge/bridge/outcome"
 	"smppbridge/bridge/policy"
@@ -66,7 +67,7 @@ func (x *waitExplainer) explain(ctx context.Context, m *store.Message, st *store
 	if len(list) > 0 && st.State == store.StateRetry && leader != nil {
 		x.addFault(&list[0], m, leader)
 	}
-	list = append(list, x.policyWaits(m, at, leader)...)
+	list = append(list, x.policyWaits(m, st, at, leader)...)
 	switch {
 	case leader == nil:
 		return append(list, Wait{Reason: "leader_unknown", Detail: "No leader answered. Only the leader sends and knows the circuits."})
@@ -164,7 +165,7 @@ func notDue(m *store.Message, st *store.Status) Wait {
 
 // policyWaits returns the pauses, budgets, sending hours and route problems that delay a
 // message at the given time. The argument "leader" is nil if no leader has answered.
-func (x *waitExplainer) policyWaits(m *store.Message, at time.Time, leader *senderState) (list []Wait) {
+func (x *waitExplainer) policyWaits(m *store.Message, st *store.Status, at time.Time, leader *senderState) (list []Wait) {
 	// On an error, LoadPauses still returns the last known pauses. The error is ignored here,
 	// because FollowPauses logs such errors.
 	pauses, _ := x.policy.LoadPauses()
@@ -198,13 +199,19 @@ func (x *waitExplainer) policyWaits(m *store.Message, at time.Time, leader *send
 		}
 		reasons := routeWaits(r, m, pauses, leader)
 		// One working route is enough. Problems of the other routes then do not delay the
-		// message.
-		if len(reasons) == 0 && choice.Includes(r.Name) {
+		// message, unless the working route may have rejected it.
+		if len(reasons) == 0 && choice.Includes(r.Name) && !waitsAfterRejection(st) {
 			return list
 		}
 		blocked = append(blocked, reasons...)
 	}
 	return append(list, blocked...)
+}
+
+// waitsAfterRejection reports whether a route has rejected the message, which now waits for another.
+func waitsAfterRejection(st *store.Status) bool {
+	const errTestMode = "058"
+	return st.State == store.StateRetry && (fault.MayConcernRoute(st.Err) || st.Err == errTestMode)
 }
 
 // routeWaits returns the reasons why a route cannot send a message. It returns nil if the

@@ -126,6 +126,7 @@ func TestFinalRejectionsOnADetour(t *testing.T) {
 		"a bad number":                  {badNumber, "知1"},
 		"a block list":                  {rejectionWith("043", nil), "知1"},
 		"a code that is made permanent": {rejectionWith("032", fault.ErrStays), "知1"},
+		"test mode, made permanent":     {rejectionWith(errTestMode, fault.ErrStays), "知1"},
 		"a promotion":                   {badSignature, "销1，拒收请回复R"},
 		"a promotion in test mode":      {rejectionWith(errTestMode, nil), "销1，拒收请回复R"},
 	} {

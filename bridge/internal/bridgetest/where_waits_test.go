@@ -81,6 +81,27 @@ func TestWhereExplainsOnEachNode(t *testing.T) {
 	})
 }
 
+func TestWhereNamesThePrimaryRouteAfterABackupRejects(t *testing.T) {
+	for _, err := range []string{"032", "058"} {
+		inWays(t, func(t *testing.T, r *rig) {
+			r.api.mu.Lock()
+			r.api.send = func(c provider.Call) provider.Answer {
+				if c.Route == "a1" {
+					return unreachable
+				}
+				return provider.Answer{Kind: store.OutcomeRejected, Ending: store.EndRejected, Err: err, Whole: true}
+			}
+			r.api.mu.Unlock()
+			r.Resume()
+			r.bind("main", smpp.Transmitter).submits("批a", 9) // They open the circuit, and are its probes.
+			pass(30 * time.Second)
+			code := r.bind("any", smpp.Transmitter).accepted("码1234")
+			pass(3 * time.Second)
+			r.wantWaits(code, "circuit_open a1 unreachable")
+		})
+	}
+}
+
 func TestWhereNamesMissingTemplatesAndSignatures(t *testing.T) {
 	inCatalog(t, catalogPolicy, func(t *testing.T, r *rig, s *fakeCatalogs) {
 		s.set(r, "a", "SMS_2", provider.AuditAbsent)
