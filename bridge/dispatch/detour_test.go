@@ -189,3 +189,9 @@ func TestRepairedBackupRouteGetsTheMessage(t *testing.T) {
 		r.wantSentOn("b1", 3*maxBackoff, waiting...)
 	})
 }
+
+func TestTestModeStartsNoFailover(t *testing.T) {
+	whileA1Answers(t, "beside healthy routes", rejectionWith(errTestMode, nil), func(t *testing.T, r *pingRig) {
+		r.wantState(atOnce, store.StateFinal, r.acceptSpaced("any", "码1", 1, 2*circuitFailures)...)
+	})
+}
