@@ -842,13 +842,9 @@ groups:
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#template-variables-differ'
 
       - alert: SmppbridgeSignatureUnregistered
-        # The second term remembers a result with err 111 for a day, also if it was the first of its series.
         expr: >-
           max by (account, carrier) (smppbridge_bridge_catalog_registrations{state=~"not_submitted|refused|lapsed"}) > 0
-          or max_over_time(sum(
-            (smppbridge_bridge_results_total{error="111"} unless smppbridge_bridge_results_total{error="111"} offset 15m
-              and on (instance) up{job="smppbridge"} offset 15m == 1)
-            or increase(smppbridge_bridge_results_total{error="111"}[15m]))[24h:5m]) > 0
+          or sum(increase(smppbridge_bridge_failures_total{error="111"}[1d])) > 0
         labels: {severity: warn}
         annotations:
           summary: >-

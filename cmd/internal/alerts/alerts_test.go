@@ -153,7 +153,9 @@ func termsOf(c *Condition) []string {
 			continue
 		}
 		terms = append(terms, m.Metric)
-		if m.Window > 0 && m.Window < time.Hour {
+		// A node stores such a problem for a day. Prometheus can look back that far instead.
+		looksBackADay := c.Ends == AfterADay && strings.Contains(c.Prometheus.Expr, "[1d]")
+		if m.Window > 0 && m.Window < time.Hour && !looksBackADay {
 			terms = append(terms, fmt.Sprintf("[%.0fm]", m.Window.Minutes()))
 		}
 		for _, f := range m.Filters {

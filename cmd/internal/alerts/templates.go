@@ -78,16 +78,12 @@ var templateAlerts = []*Alert{{
 	}, {
 		// A carrier can reject a signature that the catalog lists as registered.
 		Variant: "reported",
-		Value:   increase("bridge_results_total", 15, with("error", "111")), Ends: AfterADay,
+		Value:   increase("bridge_failures_total", 15, with("error", "111")), Ends: AfterADay,
 	}},
 	Prometheus: Rule{
-		Note: "The second term remembers a result with err 111 for a day, also if it was the first of its series.",
 		Expr: `
 			max by (account, carrier) (smppbridge_bridge_catalog_registrations{state=~"not_submitted|refused|lapsed"}) > 0
-			or max_over_time(sum(
-			  (smppbridge_bridge_results_total{error="111"} unless smppbridge_bridge_results_total{error="111"} offset 15m
-			    and on (instance) up{job="smppbridge"} offset 15m == 1)
-			  or increase(smppbridge_bridge_results_total{error="111"}[15m]))[24h:5m]) > 0`,
+			or sum(increase(smppbridge_bridge_failures_total{error="111"}[1d])) > 0`,
 		Summary: `
 			{{ if $labels.carrier }}A signature of the Alibaba Cloud account {{ $labels.account }} is not registered with the carrier {{ $labels.carrier }}.
 			{{- else }}In the last 24 hours, messages failed with err 111, which usually means that a carrier had not registered their signature.{{ end }}`,

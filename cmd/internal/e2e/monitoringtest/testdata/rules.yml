@@ -114,21 +114,23 @@ tests:
       - expr: count(ALERTS{texts="lost"})
         eval_time: 24h2m
         exp_samples: []
-  - name: one result with err 111 is a warning for a day, although the node stops; other errs are none
+  - name: one err 111 soon after a start is a warning for a day, although the node stops; other errs are none
     interval: 1m
     input_series:
-      - {series: 'up{job="smppbridge"}', values: 1x40}
-      - {series: 'smppbridge_bridge_results_total{error="101"}', values: 0+1x40}
-      - {series: 'smppbridge_bridge_results_total{error="111"}', values: _x20 1x20}
+      - {series: 'smppbridge_bridge_failures_total{error="101"}', values: 0+1x10 stale}
+      - {series: 'smppbridge_bridge_failures_total{error="111"}', values: 0x2 1x7 stale}
     promql_expr_test:
       - expr: count(ALERTS{alertname="SmppbridgeSignatureUnregistered"})
-        eval_time: 19m
+        eval_time: 2m
         exp_samples: []
+      - expr: count(ALERTS{alertname="SmppbridgeSignatureUnregistered",alertstate="firing",severity="warn"})
+        eval_time: 3m
+        exp_samples: [{labels: '{}', value: 1}]
       - expr: count(ALERTS{alertname="SmppbridgeSignatureUnregistered",alertstate="firing",severity="warn"})
         eval_time: 24h
         exp_samples: [{labels: '{}', value: 1}]
       - expr: count(ALERTS{alertname="SmppbridgeSignatureUnregistered"})
-        eval_time: 24h40m
+        eval_time: 24h4m
         exp_samples: []
   - name: half of the reports lack, then most, then all
     interval: 1m

@@ -158,6 +158,7 @@ func (n *Node) Play(e Event) {
 		n.accept()
 		n.series["bridge_refused_texts_total"+account]++
 		n.series["bridge_results_total"+account+" state=failed error=031"]++
+		n.series["bridge_failures_total error=031"]++
 		n.note("submit", true, 100)
 		n.note("new_submit", true, 100)
 		n.note("long_text", true, 100)
@@ -241,15 +242,19 @@ func (n *Node) report(m message, ending store.Ending, err string) {
 	if ending == store.EndDelivered {
 		state = "delivered"
 	}
-	n.finish(state + " error=" + err)
+	n.finish(state, err)
 }
 
 func (n *Node) expire(e Event) {
-	n.finish("failed error=117")
+	n.finish("failed", "117")
 	n.results.end(n.results.next(e), store.EndExpired, "117", false)
 }
 
-func (n *Node) finish(result string) {
+func (n *Node) finish(state, err string) {
+	if state == "failed" {
+		n.series["bridge_failures_total error="+err]++
+	}
+	result := state + " error=" + err
 	n.series["bridge_results_total"+account+" state="+result]++
 	n.series["bridge_template_results_total template="+Template+" state="+result]++
 }
