@@ -205,3 +205,17 @@ func TestFirstRefusalAdvisesByItsCause(t *testing.T) {
 		}
 	}
 }
+
+// The API's next_en and next_zh are released.
+func TestOnlyTheConsoleOffersToReplaceASignature(t *testing.T) {
+	button := regexp.MustCompile(`Replace a signature…|更换签名…`)
+	for _, name := range []string{"TemplateWithdrawn", "SignatureUnregistered"} {
+		p := Of(name).Conditions[0].Problem("", 1, time.Time{})
+		if button.MatchString(p.NextEnglish + p.NextChinese) {
+			t.Errorf("%s: the API's advice has changed: %q, %q", name, p.NextEnglish, p.NextChinese)
+		}
+		if !button.MatchString(p.Console.NextEnglish) || !button.MatchString(p.Console.NextChinese) {
+			t.Errorf("%s: the console's advice lacks the button: %q", name, p.Console)
+		}
+	}
+}
