@@ -83,7 +83,7 @@ func fill(t *testing.T, v reflect.Value) {
 		return
 	}
 	for _, example := range []any{true, "x", 7, []string{"x"}, map[string]string{"x": "x"}, time.Unix(1, 0),
-		adminapi.TemplateChoices{{Template: "x"}}, []adminapi.DraftPlace{{To: 1}}, []store.Number{7}} {
+		adminapi.TemplateChoices{{Template: "x"}}, []adminapi.DraftPlace{{To: 1}}, []store.Number{7}, map[string]bool{"x": true}} {
 		if x := reflect.ValueOf(example); x.CanConvert(v.Type()) {
 			v.Set(x.Convert(v.Type()))
 			return
