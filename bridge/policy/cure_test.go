@@ -19,6 +19,8 @@ func TestCure(t *testing.T) {
 		t.Fatal(err)
 	}
 	c := &Current{node: &state.Node{Steady: time.Now}, hooks: Hooks{Approved: func() []*template.Set { return []*template.Set{approved} }}}
+	const doc = fieldPolicy + `  - {system_id: codes, password_hash: "HASH", sign_name: 测试, templates: [SMS_1]}
+former_signatures: [{name: 旧名, use: 测试}]`
 	const code, none = "您的验证码是4711。", 0
 	for _, tt := range []struct {
 		account    string
@@ -38,12 +40,13 @@ func TestCure(t *testing.T) {
 		{"named", 8, smpp.AlphabetUCS2, "订单7已发货。", none, "SMS_9 is approved and matches, but is not in the policy"},
 		{"named", 8, smpp.AlphabetUCS2, "验证码为4711。", none, "SMS_1 is approved and matches, but has another text in the policy"},
 		{"named", 8, smpp.AlphabetUCS2, "【新店】" + code, none, "the signature 新店 is approved, but is not in the policy"},
+		{"named", 8, smpp.AlphabetUCS2, "【旧名】订单7已发货。", none, "SMS_9 is approved and matches, but is not in the policy"},
 		{"codes", 8, smpp.AlphabetUCS2, "系统维护中。", none, "SMS_3 matches, but is not among the account's templates"},
 		// A template that takes any text is no evidence.
 		{"named", 8, smpp.AlphabetUCS2, "别的话", none, ""},
 		{"any", 0, smpp.AlphabetLatin1, "cafés", none, ""},
 	} {
-		a := compile1(t, fieldPolicy+`  - {system_id: codes, password_hash: "HASH", sign_name: 测试, templates: [SMS_1]}`, tt.account)
+		a := compile1(t, doc, tt.account)
 		c.inForce.Store(&Policy{Accounts: map[string]*Account{tt.account: a}})
 		m := &smpp.SubmitSM{DataCoding: tt.dataCoding}
 		if m.ShortMessage, err = smpp.EncodeText(0, tt.alphabet, tt.text); err != nil {

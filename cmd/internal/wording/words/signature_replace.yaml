@@ -18,6 +18,7 @@ replace.done: ["【{1}】 is replaced with 【{2}】.", "已将【{1}】更换�
 
 # Warnings.
 replace.forwards: ["The route {1} stays unchanged: it forwards the client's text, including 【{2}】.", "通道 {1} 保持不变：它原样转发业务系统的内容，其中的【{2}】不会更换。"]
+replace.forwards_and_signs: ["The route {1} forwards a text with 【{2}】 unchanged, but puts 【{3}】 before an unsigned text that got 【{2}】 until now. Check that its provider has approved 【{3}】.", "通道 {1} 仍原样转发带有【{2}】的内容，但原先由它补上【{2}】的内容，将改为补上【{3}】。请确认其服务商已审核通过【{3}】。"]
 replace.forwards_abroad: ["The route {1} stays unchanged for international numbers: it forwards the client's text, including 【{2}】.", "通道 {1} 的国际短信保持不变：它原样转发业务系统的内容，其中的【{2}】不会更换。"]
 replace.own_signature: ["The route {1} stays unchanged for templates that have their own signature at its provider: {2}.", "以下模板为该服务商单独指定了签名，在通道 {1} 上保持不变：{2}。"]
 replace.no_route: ["No route allows 【{1}】, so its messages will fail. Add it to a route's signatures in the policy.", "没有通道允许使用【{1}】，相关短信将发送失败。请在策略中将其加入通道的 signatures。"]

@@ -52,6 +52,21 @@ func TestReplacedSignatureReachesEveryMessage(t *testing.T) {
 	})
 }
 
+func TestUncertainCallSurvivesAReplacement(t *testing.T) {
+	for executed, wantSign := range map[bool]string{true: oldSign, false: newSign} {
+		InFakeTime(t, func(t *testing.T) {
+			s := StartSystem(t)
+			s.fault(aliyunsim.Fault{Kind: aliyunsim.FaultDrop, Executed: executed, Count: 1}, aliyunsim.Fault{Kind: aliyunsim.FaultReportWithhold})
+			s.Bind("test", smpp.Transmitter).MustSubmit(Phone, "【"+oldSign+"】您好")
+			wait(t, t.Context(), 500*time.Millisecond)
+			rootOf(s).expect(200, replacing(oldSign, newSign))
+			wait(t, t.Context(), 5*time.Minute)
+			wantSMS(s, 1)
+			Want(t, "signature", s.Sim.Ledger()[0].Sign, wantSign)
+		})
+	}
+}
+
 func TestResendKnowsARepeatUnderAFormerSignature(t *testing.T) {
 	InFakeTime(t, func(t *testing.T) {
 		s, app := startFailing(t, 1)

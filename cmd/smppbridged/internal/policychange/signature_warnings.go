@@ -54,6 +54,9 @@ func (c *replacement) refusedAccounts() (ids []string) {
 }
 
 func (c *replacement) routeWarnings(r *configs.Route) (list []string) {
+	if r.SMPP.Signature == configs.SignatureFront {
+		return []string{c.words.Text("replace.forwards_and_signs", r.Name, c.former, c.use)}
+	}
 	if counterpart.SendsOnlyText(r.Kind) {
 		return []string{c.words.Text("replace.forwards", r.Name, c.former)}
 	}

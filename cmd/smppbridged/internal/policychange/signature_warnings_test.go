@@ -26,6 +26,10 @@ func TestWarningsOfAReplacement(t *testing.T) {
 	}{
 		{"", func(*replacement) {}},
 		{"main stays unchanged: it forwards", func(c *replacement) { c.after.Routes[0].Kind = configs.KindSMPP }},
+		{"puts 【New】 before", func(c *replacement) {
+			c.after.Routes[0].Kind = configs.KindSMPP
+			c.after.Routes[0].SMPP.Signature = configs.SignatureFront
+		}},
 		{"unchanged for international", func(c *replacement) { c.after.Routes[0].Kind = configs.KindAliyunIntl }},
 		{"own signature at its provider: SMS_1", tencent("Old")},
 		{"route spare are unknown", tencent("")},
