@@ -30,7 +30,12 @@ func TestCommandsFollowAReplacedSignature(t *testing.T) {
 	wantParts(t, run("", "template coverage DIR/texts.txt"), "30 taken")
 	wantParts(t, run("", "template draft DIR/texts.txt -o DIR/new.yaml"), "阿里云测试 30")
 
-	const earlierDrafts = `drafts: [{text: "图书已到店。", class: notice, signature: 速通银行, state: approved, code: SMS_2}]`
+	const earlierDrafts = `drafts: [{text: "图书已到店。", class: notice, signature: 速通银行, state: approved, code: SMS_2},
+  {text: "图书已寄出。", class: notice, signature: 速通银行}]`
 	n.check(os.WriteFile(dir+"/earlier.yaml", []byte(earlierDrafts), 0o600))
 	wantParts(t, run("", "template adopt DIR/earlier.yaml"), "New templates: 1.")
+
+	// Only the draft that is still to be submitted gets the new signature.
+	wantParts(t, run("", "template draft DIR/texts.txt -o DIR/earlier.yaml"), "Draft 2 now has the signature 阿里云测试", "1 unchanged")
+	wantParts(t, run("", "template draft DIR/texts.txt -o DIR/earlier.yaml"), "3 unchanged")
 }

@@ -353,7 +353,7 @@
   FILE 可以是 Kannel 或 Jasmin 日志、SMPP 抓包或导出文件，- 表示标准输入。
   --from node 读取运行中的节点未能匹配的内容；
   节点只为策略中设置了 learn 的账号保留这些内容。
-'If the drafts file exists, its drafts and decisions stay unchanged. The command only adds drafts for messages that the file does not cover.': '草稿文件已存在时，原有草稿及确认结果保持不变，只为尚未覆盖的内容添加草稿。'
+'If the drafts file exists, its drafts and decisions stay unchanged. The command only adds drafts for messages that the file does not cover, and updates replaced signatures in unsubmitted drafts.': '草稿文件已存在时，原有草稿及确认结果保持不变，只为尚未覆盖的内容添加草稿，并更新未送审草稿中已更换的签名。'
 'If a node is reachable, the output also shows whether Alibaba Cloud and the carriers have approved each SMS signature (sender name).': '能连上节点时，还会显示各签名是否已通过阿里云审核和运营商报备。'
 'with --from node, read only the messages of this system_id': '配合 --from node：只读取该 system_id 的内容'
 'format of the file: kannel, bearerbox, smsbox, jasmin, pcap, text, csv or xlsx (default: detected); "node" reads from a node instead': '文件格式：kannel、bearerbox、smsbox、jasmin、pcap、text、csv 或 xlsx（默认：自动识别）；node 表示从节点读取'

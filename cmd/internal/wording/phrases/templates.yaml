@@ -69,6 +69,7 @@
 'To get the audit results, run `smppctl template follow %s%s` later.': '如要获取审核结果，请稍后运行 `smppctl template follow %s%s`。'
 'To correct the rejected drafts, run `smppctl template review %s --rejected`.': '如要修改审核未通过的草稿，请运行 `smppctl template review %s --rejected`。'
 'To add the approved templates to a policy, run `smppctl template adopt %s`.': '如要把审核通过的模板加入策略，请运行 `smppctl template adopt %s`。'
+'       to use another signature, run `smppctl signature replace %s NEW`, and then `smppctl template draft` again': '       如需改用其他签名，请运行 `smppctl signature replace %s 新签名`，再重新运行 `smppctl template draft`'
 'draft %d is skipped: %v': '跳过草稿 %d：%v'
 '       warning: carriers may block an undeclared link; declare its domain in Alibaba Cloud''s console': '       警告：未报备的链接可能被运营商拦截；请在阿里云控制台报备其域名'
 ' (one every %v, %v in total)': '（每 %v 提交一个，共需 %v）'
@@ -243,8 +244,8 @@
 'has another text in account %s: %q': '在云账号 %s 中的内容不同：%q'
 'is of class %s, and account %s has it as %s': '类别为 %s，而在云账号 %s 中为 %s'
 'is %s in account %s': '在云账号 %[2]s 中%[1]s'
-'is for one-time codes only (验证码类型) in account %s: the API refuses the notices and promotions of %s': '在云账号 %s 中为验证码类型：服务商会拒绝 %s 的通知和推广短信'
-'is for one-time codes only (验证码类型) in account %s: notices and promotions need another signature': '在云账号 %s 中为验证码类型：通知和推广短信需要其他签名'
+'is for one-time codes only (验证码类型) in account %s: the API refuses the notices and promotions of %s; see `smppctl signature replace`': '在云账号 %s 中为验证码类型：服务商会拒绝 %s 的通知和推广短信；参见 `smppctl signature replace`'
+'is for one-time codes only (验证码类型) in account %s: notices and promotions need another signature; see `smppctl signature replace`': '在云账号 %s 中为验证码类型：通知和推广短信需要其他签名；参见 `smppctl signature replace`'
 'give only one policy file': '只能指定一个策略文件'
 'differs from %s only in punctuation or white space': '与 %s 只有标点或空白不同'
 
@@ -259,6 +260,7 @@
 
 # template draft
 'the input contains no texts': '输入中没有短信'
+'Draft %d now has the signature %s.': '草稿 %d 的签名已改为 %s。'
 '%s: %s added, %d unchanged. Next: smppctl template review %[1]s': '%s：新增 %s，%d 个保持不变。下一步：smppctl template review %[1]s'
 'name either files with texts or --from node': '请指定含有短信的文件，或使用 --from node，两者只能选一个'
 '--account needs --from node': '--account 需要同时使用 --from node'

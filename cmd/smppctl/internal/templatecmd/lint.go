@@ -408,9 +408,9 @@ func (l *linter) checkCodeSignature(c *bridge.CatalogStatus, name string, needsG
 		}
 	}
 	if len(stuck) > 0 {
-		l.warn(name, "is for one-time codes only (验证码类型) in account %s: the API refuses the notices and promotions of %s", c.Account, strings.Join(stuck, ", "))
+		l.warn(name, "is for one-time codes only (验证码类型) in account %s: the API refuses the notices and promotions of %s; see `smppctl signature replace`", c.Account, strings.Join(stuck, ", "))
 	} else if slices.ContainsFunc(l.policy.Templates, func(t configs.Template) bool { return needsGeneral(t.Code) }) {
-		l.note(name, "is for one-time codes only (验证码类型) in account %s: notices and promotions need another signature", c.Account)
+		l.note(name, "is for one-time codes only (验证码类型) in account %s: notices and promotions need another signature; see `smppctl signature replace`", c.Account)
 	}
 }
 

@@ -45,7 +45,7 @@ FILE is a log of Kannel or Jasmin, an SMPP capture, an export, or "-" for standa
 for accounts that have the setting "learn" in the policy.
 
 If the drafts file exists, its drafts and decisions stay unchanged. The command only adds drafts for
-messages that the file does not cover.
+messages that the file does not cover, and updates replaced signatures in unsubmitted drafts.
 
 If a node is reachable, the output also shows whether Alibaba Cloud and the carriers have approved
 each SMS signature (sender name).`,
@@ -89,6 +89,7 @@ func (f *draftFlags) run(cmd *cobra.Command, paths []string) error {
 	if err != nil {
 		return err
 	}
+	updated := f.replaceFormerSignatures(file.Drafts)
 	added := result.AddTo(&file.Content)
 	if err := file.Save(); err != nil {
 		return err
@@ -98,9 +99,28 @@ func (f *draftFlags) run(cmd *cobra.Command, paths []string) error {
 	addDraftRows(table, result)
 	addDraftSignatures(cmd, table, f.node, result)
 	table.Rowf("")
+	for _, d := range updated {
+		table.Rowf("Draft %d now has the signature %s.", d.ID, d.Signature)
+	}
 	table.Rowf("%s: %s added, %d unchanged. Next: smppctl template review %[1]s",
-		f.output, cli.Noun("draft").In(table.Words).CountFor(cmd.OutOrStdout(), added), len(file.Drafts)-added)
+		f.output, cli.Noun("draft").In(table.Words).CountFor(cmd.OutOrStdout(), added), len(file.Drafts)-added-len(updated))
 	return table.Flush()
+}
+
+// replaceFormerSignatures updates the drafts that are still to be submitted, and returns those that
+// it has changed. "template file" cannot do this, because it works without a node.
+func (f *draftFlags) replaceFormerSignatures(list []*drafts.Draft) (updated []*drafts.Draft) {
+	for _, d := range list {
+		isSubmitted := d.State == drafts.Filing || d.State == drafts.InAudit || d.State == drafts.Approved
+		if isSubmitted || d.Signature == "" {
+			continue
+		}
+		if use, isFormer := f.infer.Replacements()[d.Signature]; isFormer {
+			d.Signature = use
+			updated = append(updated, d)
+		}
+	}
+	return updated
 }
 
 // signatureReplacements returns the former signatures of the active policy. Drafting also works

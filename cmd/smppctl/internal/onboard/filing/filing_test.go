@@ -277,6 +277,9 @@ func TestPlanListsHotlinesAndChecksTheSignatureType(t *testing.T) {
 	if strings.Count(out, "declares") != 2 || !strings.Contains(out, "12345 as 1_PHONE") || !strings.Contains(out, "验证专用 is for one-time codes only") {
 		t.Errorf("unexpected plan:\n%s", out)
 	}
+	if !strings.Contains(out, "smppctl signature replace 验证专用 NEW") {
+		t.Errorf("the plan does not lead to the replacement of the signature:\n%s", out)
+	}
 }
 
 func TestSimulatorCodesAreNotUsedAtAlibabaCloud(t *testing.T) {

@@ -32,8 +32,11 @@ func (f *Filer) plan(c *drafts.Content, account provider.Catalog) (steps []step)
 	slices.SortStableFunc(list, func(a, b *drafts.Draft) int { return cmp.Compare(b.Texts, a.Texts) })
 	for _, d := range list {
 		a := f.application(d, anySignature)
-		if err := cmp.Or(checkDraft(c, d, steps), f.checkApplication(a, account)); err != nil {
+		if err := cmp.Or(checkDraft(c, d, steps), f.checkSignature(a, account), f.checkProof(a)); err != nil {
 			f.say("draft %d is skipped: %v", d.ID, err)
+			if d.Signature != "" && f.checkSignature(a, account) != nil {
+				f.say("       to use another signature, run `smppctl signature replace %s NEW`, and then `smppctl template draft` again", d.Signature)
+			}
 			continue
 		}
 		f.say("%5d  %-13s  %-9s  %s", d.ID, cmp.Or(a.Code, f.words().Text("draft.new")), f.words().ClassName(d.Type()), d.Text)
@@ -80,7 +83,7 @@ func checkDraft(c *drafts.Content, d *drafts.Draft, planned []step) error {
 	return nil
 }
 
-func (f *Filer) checkApplication(a aliyun.TemplateApplication, account provider.Catalog) error {
+func (f *Filer) checkSignature(a aliyun.TemplateApplication, account provider.Catalog) error {
 	switch state := findSignature(account, a.Signature).State; {
 	case a.International:
 	case state == provider.AuditPending:
@@ -91,7 +94,12 @@ func (f *Filer) checkApplication(a aliyun.TemplateApplication, account provider.
 		return s.Name == a.Signature && s.State.Passed() && !s.CodesOnly
 	}):
 		return textfile.Errorf("its signature %s is for one-time codes only (验证码类型); it needs a general signature", a.Signature)
-	case check.NeedsProof(a) && len(a.Proofs) == 0 && !f.Simulator:
+	}
+	return nil
+}
+
+func (f *Filer) checkProof(a aliyun.TemplateApplication) error {
+	if !a.International && check.NeedsProof(a) && len(a.Proofs) == 0 && !f.Simulator {
 		return textfile.Errorf("a promotion needs proof that the recipients agreed; pass --proof, or file it in Alibaba Cloud's console")
 	}
 	return nil
