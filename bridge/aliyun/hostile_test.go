@@ -2,6 +2,7 @@ package aliyun
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"io"
 	"log/slog"
@@ -10,6 +11,7 @@ import (
 	"net/http/httputil"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
@@ -136,6 +138,25 @@ func TestPagesOfProxies(t *testing.T) {
 			if want == "" && a.Kind != uncertain || want != "" && (a.Kind != retry || a.Code != want || !a.Outage || !a.Whole) {
 				t.Errorf("HTTP %d %s: answer = %+v, want a retry with the code %q, or uncertain for none", status, body, a, want)
 			}
+		}
+	}
+}
+
+func TestQueryErrorNamesARateLimit(t *testing.T) {
+	for _, tt := range []struct {
+		status int
+		body   string
+		want   bool
+	}{
+		{400, `{"Code":"Throttling.User","RequestId":"1"}`, true},
+		{429, "<html>no</html>", true},
+		{403, "<html>no</html>", false},
+	} {
+		c := newClient(t, nil, plainRoute(t, serve(t, respond(tt.status, tt.body)).URL))
+		_, err := c.Find(t.Context(), "main", "x", testPhone, time.Now())
+		var rejection *callError
+		if !errors.As(err, &rejection) || rejection.Throttled() != tt.want {
+			t.Errorf("HTTP %d %s: err = %v, want throttled = %v", tt.status, tt.body, err, tt.want)
 		}
 	}
 }

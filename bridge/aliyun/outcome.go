@@ -200,8 +200,10 @@ func (e *callError) Is(target error) bool {
 // Denied reports whether the API itself has refused a query. Package liveness uses it.
 func (e *callError) Denied() bool { return e.denied }
 
-// Throttled reports whether a query has exceeded a rate limit. Package outcome uses it.
-func (e *callError) Throttled() bool { return builtin.lookup(e.code, e.status).class == classThrottle }
+// Throttled reports whether a query has exceeded the API's or a proxy's rate limit. Package outcome uses it.
+func (e *callError) Throttled() bool {
+	return e.code == httpcall.ProxyLimit || builtin.lookup(e.code, e.status).class == classThrottle
+}
 
 // Error returns a text that is safe to log.
 func (e *callError) Error() string {

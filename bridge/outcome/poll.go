@@ -133,7 +133,7 @@ func (p *poller) askGroup(ctx context.Context, g *pollGroup, f *findings) error 
 		return ctx.Err()
 	}
 	p.outcomes.queries.noteResult(g.route, err, p.outcomes.node.Steady().Sub(began))
-	if g.canSlowDown && isThrottled(err) {
+	if err != nil && g.canSlowDown && p.blamesRate(g, err) {
 		return nil // The route's rate was too high, so the messages stay due without a backoff.
 	}
 	if err != nil && !errors.Is(err, provider.ErrCannotAsk) {
@@ -145,10 +145,16 @@ func (p *poller) askGroup(ctx context.Context, g *pollGroup, f *findings) error 
 	return nil
 }
 
-// isThrottled reports whether the provider has rejected a query because of its rate limit.
-func isThrottled(err error) bool {
+// blamesRate reports whether a query has probably failed because of a rate limit. A gateway may
+// throttle with any error, so each failure counts while failures have lowered the route's rate.
+func (p *poller) blamesRate(g *pollGroup, err error) bool {
+	if errors.Is(err, provider.ErrCannotAsk) {
+		return false
+	}
 	var rejection interface{ Throttled() bool }
-	return errors.As(err, &rejection) && rejection.Throttled()
+	throttled := errors.As(err, &rejection) && rejection.Throttled()
+	slowed := p.outcomes.queries.rate(g.route, g.qps()) < g.qps()
+	return throttled || slowed
 }
 
 // find queries the provider about the attempts of a group. The results are keyed by OutId, the

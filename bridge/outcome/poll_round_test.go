@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"smppbridge/bridge/provider"
 	"smppbridge/store"
 )
 
@@ -72,6 +73,27 @@ func TestCodeWaitsForNoSlowRound(t *testing.T) {
 			t.Errorf("%d queries about the code, want 1", codes)
 		}
 	})
+}
+
+// A slow round plans the queries of urgent messages more than once.
+func TestSlowRoundRepeatsNoEarlyQuery(t *testing.T) {
+	inRig(t, "more codes than their share", func(t *testing.T, r *rig) {
+		r.sentAgo("other", 0, rigCodes(250)...)
+		if codes, _ := r.askSlowly(r.poll, 25*time.Second, always(time.Second)).counts(); codes != 250 {
+			t.Errorf("%d queries about 250 codes, want one each", codes)
+		}
+	})
+}
+
+func TestHangingRouteIsOnlyProbed(t *testing.T) {
+	q := newQueries(func() time.Time { return time.Unix(0, 0) })
+	for range maxUnanswered {
+		q.spend("r", baseQPS)
+		q.noteResult("r", errors.New("timeout"), slowQuery)
+	}
+	if got := q.rate("r", baseQPS); got != probeQPS {
+		t.Errorf("rate = %d, want %d", got, probeQPS)
+	}
 }
 
 func TestRoutesShareThePlacesOfPolls(t *testing.T) {
@@ -140,6 +162,8 @@ func TestFailuresHalveTheRate(t *testing.T) {
 		{"a lower query_qps", 0, nil, 0, 5, 5},
 		{"within the minute", 59 * time.Second, nil, 1, 200, 20},
 		{"after it", time.Second, nil, 0, 200, 200},
+		{"seven again", 0, failure, 7, 200, 200},
+		{"the eighth a minute later", time.Minute, failure, 1, 200, 200},
 	} {
 		now = now.Add(step.after)
 		for range step.count {
@@ -160,15 +184,23 @@ func (e rejectedQuery) Throttled() bool { return e.throttled }
 func TestThrottledPollStaysDue(t *testing.T) {
 	for _, tt := range []struct {
 		name, route string
-		throttled   bool
+		err         error
+		failures    int // earlier ones
 		want        int
 	}{
-		{"the rate can be lowered", "other", true, 2},
-		{"the rate is at its minimum", "api", true, 1},
-		{"another failure", "other", false, 1},
+		{"the rate can be lowered", "other", rejectedQuery{true}, 0, 2},
+		{"the rate is at its minimum", "api", rejectedQuery{true}, 0, 1},
+		{"another failure", "other", rejectedQuery{}, 0, 1},
+		{"another failure on a slowed route", "other", rejectedQuery{}, maxFailures, 2},
+		{"no query is possible on a slowed route", "other", provider.ErrCannotAsk, maxFailures, 1},
+		{"an answer on a slowed route", "other", nil, maxFailures, 1},
 	} {
 		inRig(t, tt.name, func(t *testing.T, r *rig) {
-			r.api.errs = map[string]error{tt.route: rejectedQuery{tt.throttled}}
+			r.api.errs = map[string]error{tt.route: tt.err}
+			for range tt.failures {
+				r.queries.spend(tt.route, baseQPS)
+				r.queries.noteResult(tt.route, rejectedQuery{}, 0)
+			}
 			r.sentAgo(tt.route, NextPoll(0), rigMessage())
 			p := newPoller(r.Outcomes)
 			for range 2 {

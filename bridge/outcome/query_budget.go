@@ -55,6 +55,7 @@ type queryBucket struct {
 	at         time.Time // time of the last refill
 
 	failures  int       // number of failed queries in a row
+	failedAt  time.Time // when the latest one failed
 	slowedQPS int       // the lowered rate
 	slowedAt  time.Time // when the rate was last lowered
 
@@ -182,6 +183,10 @@ func (b *queryBucket) rate(now time.Time) int {
 }
 
 func (b *queryBucket) noteFailure(now time.Time) {
+	if now.Sub(b.failedAt) >= slowPeriod {
+		b.failures = 0 // Failures that are so far apart say nothing about the rate.
+	}
+	b.failedAt = now
 	b.failures++
 	justSlowed := now.Before(b.slowedAt.Add(queryWindow))
 	if b.failures >= maxFailures && !justSlowed {
