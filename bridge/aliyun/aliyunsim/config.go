@@ -84,7 +84,8 @@ type Config struct {
 	// Log receives errors; nil discards them. Texts and phone numbers are never logged.
 	Log *slog.Logger
 
-	realistic bool // see Config.Realistic
+	// RealisticTiming draws the latencies, and the late and missing reports, that [Config.Realistic] describes.
+	RealisticTiming bool
 }
 
 // An Account is a customer of Alibaba Cloud.

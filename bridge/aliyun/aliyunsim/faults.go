@@ -151,7 +151,7 @@ type faultSet struct {
 
 func newFaultSet(cfg Config) *faultSet {
 	return &faultSet{
-		realistic: cfg.realistic,
+		realistic: cfg.RealisticTiming,
 		rand:      rand.New(rand.NewPCG(cfg.Seed, cfg.Seed)),
 		list:      slices.Clone(cfg.Faults),
 		hits:      map[string]int{},

@@ -12,7 +12,7 @@ import "time"
 //
 // The times and shares are assumptions, not measurements. Injected faults apply in addition.
 func (c Config) Realistic() Config {
-	c.realistic = true
+	c.RealisticTiming = true
 	c.QPS = nil
 	c.Reports.Delay = 3 * time.Second
 	c.Reports.Jitter = 7 * time.Second
