@@ -24,8 +24,8 @@ type Policy struct {
 	// during a lockout after too many wrong passwords, refuse binds immediately; the
 	// correct password then works only from addresses that have used it before
 	StrictLockout bool `yaml:"strict_lockout"`
-	// export each account's submit counters with the value 0 at startup; by default, a counter
-	// appears when it is first used
+	// export each account's submit and result counters with the value 0 at startup; by default, only results
+	// and accepted submits start at 0, and only with at most 100 accounts
 	IdleMetrics bool `yaml:"idle_metrics"`
 
 	Currency string `yaml:"currency" since:"6"` // currency of costs and budgets in the console, such as CNY or ¥; empty = none is shown

@@ -627,8 +627,8 @@ dialects:
 # password then works only from addresses that have used it before
 strict_lockout: false
 
-# export each account's submit counters with the value 0 at startup; by default, a counter appears
-# when it is first used
+# export each account's submit and result counters with the value 0 at startup; by default, only results
+# and accepted submits start at 0, and only with at most 100 accounts
 idle_metrics: false
 
 # currency of costs and budgets in the console, such as CNY or ¥; empty = none is shown
