@@ -47,6 +47,7 @@ problem.TextsUnsent.lost: ["{object}: at least {count} kept texts expired unsent
 problem.TextsUnsent.lost.console: ["{object}: at least {count} kept messages expired unsent in the last day", "{object}：最近一天内至少有 {count} 条暂存短信未经补发就已失效"]
 problem.AccountRefused.past: ["{object} submits successfully, but many messages were refused for their texts, fields or numbers in the last 24 hours", "{object} 目前可以正常提交，但最近 24 小时内有多条短信因内容、字段或号码有误被拒绝"]
 problem.AccountRefused.long: ["{object}: {count} of the latest long texts were accepted but not sent, because they match no template", "{object}：最近有 {count} 条长短信已受理，但因没有匹配的模板而未发送"]
+problem.AccountRefused.long.console: ["{object}: {count} of the latest concatenated messages were accepted but not sent, because no template matches or a value does not fit", "{object}：最近有 {count} 条长短信已受理，但因没有匹配的模板或取值不合规而未发送"]
 problem.AccountRefused.texts: ["{object}: {count} of the latest submits match no template, or have wrong values for it", "{object}：最近有 {count} 条短信因没有匹配的模板或变量取值有误被拒绝"]
 problem.AccountRefused.batch: ["{object}: most submits were refused for their texts, fields or numbers: {count} in 5 minutes", "{object}：大部分短信因内容、字段或号码有误被拒绝，5 分钟内共 {count} 条"]
 problem.AccountRefused: ["{object}: at least {count} submits in a row were refused", "{object}：已连续至少 {count} 条短信提交被拒绝"]

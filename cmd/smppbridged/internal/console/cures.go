@@ -22,13 +22,14 @@ const (
 	topicReceipts   topic = "receipts"
 
 	// These have their own "trouble." words, and belong to the check of templates.
-	topicValues topic = "values"
-	topicKept   topic = "kept"
+	topicValues    topic = "values"
+	topicKept      topic = "kept"
+	topicUnmatched topic = "unmatched" // a missing template or an invalid value
 )
 
 // check returns the check that shows trouble of this topic.
 func (t topic) check() topic {
-	if t == topicValues || t == topicKept {
+	if t == topicValues || t == topicKept || t == topicUnmatched {
 		return topicTemplates
 	}
 	return t

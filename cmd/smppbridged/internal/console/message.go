@@ -75,6 +75,8 @@ func messagePage(r *request) error {
 	r.suggestReplacement(&v.Verdict, v.Err, v.Sign)
 	if v.KeepsTexts = r.console.cfg.Texts; live.Kept != nil {
 		v.addKept(r, live.Kept)
+	} else {
+		v.suggestExplain(r)
 	}
 	if v.Text != "" {
 		// Without the template, more words are masked.

@@ -81,9 +81,9 @@ func (t trouble) refine(r *request, p problemRow) problemRow {
 			p.NextStep = r.t("unfit.next")
 		}
 		p.NextStep = r.t("refusals.main_reason", t.reasonOf(r, g), p.NextStep)
-		break
+		return p
 	}
-	return p
+	return t.withUnknownCause(r, p)
 }
 
 // refusalRow counts the lost refusals, and names the largest group to whose cure no problem leads.

@@ -4,9 +4,12 @@ import (
 	"cmp"
 	"context"
 	"net/http"
+	"net/url"
+	"slices"
 	"time"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/alerts"
 	"smppbridge/cmd/internal/refusals"
 	"smppbridge/cmd/internal/wording"
 	"smppbridge/store/journal/refused"
@@ -94,6 +97,34 @@ func (t trouble) besideCure(r *request, g refusals.Group) []link {
 		return []link{to}
 	}
 	return nil
+}
+
+// withUnknownCause offers the explain form for a problem that concatenated messages can raise, unless
+// refusals show its cause. Such a message fails after it is accepted, so it has no refusal record.
+func (t trouble) withUnknownCause(r *request, p problemRow) problemRow {
+	isUnmatched := p.Alert.Cure == alerts.AddTemplates
+	mayBeConcatenated := isUnmatched || p.Alert.Name == "AccountRefused"
+	hasRecords := slices.ContainsFunc(t.lost, func(g refusals.Group) bool { return g.Account == p.Object && g.Reason == "no_template" })
+	if !mayBeConcatenated || hasRecords {
+		return p
+	}
+	if isUnmatched {
+		p.Cure.topic = topicUnmatched
+	}
+	p.Links = []link{{r.t("variables.try"), explainURL(p.Object), true}}
+	return p
+}
+
+// suggestExplain names both likely causes if a message has failed without matching a template.
+func (v *messageView) suggestExplain(r *request) {
+	if v.Err == errNoTemplate && v.Template == "" {
+		v.Verdict.Detail = r.t("unfit.unknown")
+		r.suggest(&v.Verdict, "variables.try", explainURL(v.Account))
+	}
+}
+
+func explainURL(account string) string {
+	return "/templates?account=" + url.QueryEscape(account) + "#explain"
 }
 
 func (r *request) variablesLink(code, account string) link {
