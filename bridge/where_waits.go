@@ -199,8 +199,9 @@ func (x *waitExplainer) policyWaits(m *store.Message, st *store.Status, at time.
 		}
 		reasons := routeWaits(r, m, pauses, leader)
 		// One working route is enough. Problems of the other routes then do not delay the
-		// message, unless the working route may have rejected it.
-		if len(reasons) == 0 && choice.Includes(r.Name) && !waitsAfterRejection(st) {
+		// message, unless the working route is a backup that may have rejected it.
+		mayHaveRejected := waitsAfterRejection(st) && isBackup(r, choice)
+		if len(reasons) == 0 && choice.Includes(r.Name) && !mayHaveRejected {
 			return list
 		}
 		blocked = append(blocked, reasons...)
@@ -212,6 +213,16 @@ func (x *waitExplainer) policyWaits(m *store.Message, st *store.Status, at time.
 func waitsAfterRejection(st *store.Status) bool {
 	const errTestMode = "058"
 	return st.State == store.StateRetry && (fault.MayConcernRoute(st.Err) || st.Err == errTestMode)
+}
+
+// isBackup reports whether a message may prefer another of its routes to r.
+func isBackup(r *policy.Route, choice policy.RouteChoice) bool {
+	for other := range choice.All() {
+		if other.Priority < r.Priority {
+			return true
+		}
+	}
+	return r.Percent != nil
 }
 
 // routeWaits returns the reasons why a route cannot send a message. It returns nil if the

@@ -102,6 +102,22 @@ func TestWhereNamesThePrimaryRouteAfterABackupRejects(t *testing.T) {
 	}
 }
 
+// An ordinary retry can have the same err as a rejection.
+func TestWhereOmitsAPausedBackupWhileThePrimaryRetries(t *testing.T) {
+	inWays(t, func(t *testing.T, r *rig) {
+		r.api.mu.Lock()
+		r.api.send = func(provider.Call) provider.Answer {
+			return provider.Answer{Kind: store.OutcomeRetry, Err: "199", Whole: true}
+		}
+		r.api.mu.Unlock()
+		r.Resume()
+		r.halt(policy.PauseRoute, "b1", policy.PauseHold)
+		code := r.bind("any", smpp.Transmitter).accepted("码1234")
+		pass(100 * time.Millisecond)
+		r.wantWaits(code, "retry")
+	})
+}
+
 func TestWhereNamesMissingTemplatesAndSignatures(t *testing.T) {
 	inCatalog(t, catalogPolicy, func(t *testing.T, r *rig, s *fakeCatalogs) {
 		s.set(r, "a", "SMS_2", provider.AuditAbsent)
