@@ -123,6 +123,12 @@ func (w *randomWalk) parts(whole Message) (parts []Message) {
 	if w.allows(PartsVersion) {
 		whole.PartsTimeout = oneOf[int64](w, 0, 5000, 60_000, 60_000)
 	}
+	// Before WholeTextVersion, a restart can bring back a part's replaced digest (see notePart). That
+	// effect is released, so it stays. TestSharedPartIsForgottenOnAllNodes covers the later versions.
+	if whole.PartsTimeout > 0 && !w.allows(WholeTextVersion) {
+		whole.Digest = [16]byte{}
+		whole.DedupeFor = 0
+	}
 	for i := range whole.Segment.Total {
 		part := whole
 		part.Segment.Seq = i + 1
