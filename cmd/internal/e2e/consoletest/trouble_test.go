@@ -17,7 +17,8 @@ func TestSupportExplainsARefusedText(t *testing.T) {
 			return b.find("#refused", "otp")
 		})
 		b.checkForm()
-		b.follow("#refused a", "")
+		b.see("#refused a[href*=variables]", "")
+		b.follow("#refused a[href$=explain]", "")
 		explain := func(text string) {
 			b.retype("#explain-text", text)
 			b.follow("#explain button", "")
