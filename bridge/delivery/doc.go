@@ -24,6 +24,7 @@
 //	forms.go     chooses the account's format: see receipt.go for receipts and incoming_sm.go for MO
 //	submitter.go ranks the binds: the submitting bind, the same client's binds, other binds, unresponsive binds
 //	receiver.go  sends the deliver_sm to one of the best-ranked binds, chosen round-robin
+//	window.go    adapts the number of deliver_sm in flight to each bind's speed
 //	suspend.go   lets other nodes deliver while no receiver on this node responds
 //	outbox.go    removes answered entries from the outbox in batches
 //	idle.go      stops the timer of a mailbox that has nothing to do

@@ -53,6 +53,7 @@ type mailbox struct {
 	inFlight       int                 // number of deliver_sm without a response
 	nextReceiver   int                 // round-robin position in mailbox.offer
 	toSubmitter    bool                // whether receipts should go to the submitting bind
+	closedSilently bool                // a bind closed without ever responding, and none has responded since
 	suspendedUntil time.Time           // end of a pause for unresponsive receivers (see suspend.go)
 	round          uint64              // number of times that sendHeld has run
 	reading        readPosition
@@ -94,6 +95,8 @@ type deliverResult struct {
 	to     *receiver
 	status smpp.Status
 	err    error
+	place  int // see window
+	took   time.Duration
 	// stripped is true for a receipt that lost its TLVs because of the bind's SMPP version.
 	stripped bool
 }
@@ -177,8 +180,7 @@ func (m *mailbox) takeResponses() {
 	m.mu.Unlock()
 	now := m.courier.node.Now()
 	for _, r := range results {
-		m.inFlight--
-		r.to.noteResponse(r.err)
+		m.noteResponse(r)
 		m.courier.tallyFailure(r, now)
 		p := r.entry
 		r, complete := p.batch.add(r)

@@ -88,10 +88,10 @@ func TestOldBindThatNeedsReceiptParameters(t *testing.T) {
 	} {
 		t.Run(fmt.Sprintf("%#x %v %v", tt.version, tt.without, tt.with), func(t *testing.T) {
 			inRig(t, func(t *testing.T, r *rig) {
-				r.queue("any", 5) // All of them are in flight before the first answer.
+				r.queue("any", minWindow) // All of them are in flight before the first answer.
 				e := r.receivePicky(tt.version, tt.without, tt.with)
 				pass(5 * time.Second)
-				e.expect(t, 5, tt.first...)
+				e.expect(t, minWindow, tt.first...)
 				r.queue("any", 3) // This also checks that the outbox was empty.
 				pass(5 * time.Second)
 				e.expect(t, 3, tt.later)

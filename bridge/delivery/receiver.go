@@ -22,6 +22,7 @@ type receiver struct {
 	inFlight int    // number of deliver_sm without a response
 	silent   int    // number of consecutive response timeouts
 	fullIn   uint64 // the last mailbox.round in which the window was full
+	window   window
 	// needsTLVs is true after a bind below SMPP 3.4 has refused a receipt for lack of TLVs.
 	needsTLVs bool
 }
@@ -33,14 +34,27 @@ func (r *receiver) unresponsive() bool { return r.silent >= maxTimeouts }
 
 // noteResponse records the result of a deliver_sm. Even an error response shows that the ESME
 // is alive.
-func (r *receiver) noteResponse(err error) {
-	r.inFlight--
+func (m *mailbox) noteResponse(r deliverResult) {
+	m.inFlight--
+	r.to.inFlight--
 	switch {
-	case err == nil:
-		r.silent = 0
-	case errors.Is(err, smpp.ErrTimeout):
-		r.silent++
+	case r.err == nil:
+		r.to.silent = 0
+		r.to.window.noteResponse(r.place, r.took, time.Now())
+		m.closedSilently = false
+	case errors.Is(r.err, smpp.ErrTimeout):
+		r.to.silent++
+	case !r.to.window.responded:
+		m.closedSilently = true
 	}
+}
+
+// hasRoom reports whether the adaptive window of a receiver allows another entry. A client that
+// never responds may close each bind before its window is lifted. It would get the same few
+// entries for ever, so its next bind does not wait.
+func (m *mailbox) hasRoom(to *receiver, now time.Time) bool {
+	expectSilence := m.closedSilently && !to.window.responded
+	return expectSilence || to.window.hasRoom(to.inFlight, now)
 }
 
 // missedTLVs reports whether the ESME refused a receipt because it needs the TLVs that its
@@ -142,11 +156,20 @@ func (m *mailbox) send(to *receiver, form forms, p *pending) bool {
 	if to.fullIn == m.round {
 		return false
 	}
+	now := time.Now()
+	if !m.hasRoom(to, now) {
+		to.fullIn = m.round
+		return false
+	}
+	place := to.inFlight + 1
 	stripped := !p.Incoming && form.receipt.tlvs && to.Speaks33() && !to.needsTLVs
-	done := func(st smpp.Status, err error) { m.addResponse(deliverResult{p, to, st, err, stripped}) }
+	done := func(st smpp.Status, err error) {
+		m.addResponse(deliverResult{entry: p, to: to, status: st, err: err, place: place, took: time.Since(now), stripped: stripped})
+	}
 	form = form.forSession(to.Speaks33())
 	first := form.deliverSM(p, p.part)
 	// Some CMPP clients answer the parts only after joining them. So wait for room for all.
+	// Together they may exceed the adaptive window, but not deliver_window.
 	together := min(p.parts-p.part, form.incoming.window)
 	if together > 1 && to.inFlight+together > form.incoming.window {
 		to.fullIn = m.round
@@ -160,6 +183,7 @@ func (m *mailbox) send(to *receiver, form forms, p *pending) bool {
 		for sent < together && to.DeliverSM(form.deliverSM(p, p.part+sent), done) == nil {
 			sent++
 		}
+		to.window.noteSent(place, now)
 		to.inFlight += sent
 		m.inFlight += sent
 		p.stage, p.batch = unanswered, batch{size: sent}

@@ -1,0 +1,209 @@
+package delivery
+
+import (
+	"testing"
+	"time"
+
+	"smppbridge/smpp"
+	"smppbridge/store"
+)
+
+// A habit says how a client treats its nth deliver_sm. It runs in the goroutine that reads the PDUs,
+// and calls respond with a further delay, or not at all.
+type habit func(n int, respond func(after time.Duration))
+
+func oneAtATime(each time.Duration) habit {
+	return func(_ int, respond func(time.Duration)) {
+		time.Sleep(each)
+		respond(0)
+	}
+}
+
+func inParallel(each time.Duration) habit {
+	return func(_ int, respond func(time.Duration)) { respond(each) }
+}
+
+func neverResponds(int, func(time.Duration)) {}
+
+func inBatches(size int) habit {
+	var waiting []func(time.Duration)
+	return func(_ int, respond func(time.Duration)) {
+		waiting = append(waiting, respond)
+		if len(waiting) < size {
+			return
+		}
+		for i, respond := range waiting {
+			respond(time.Duration(i))
+		}
+		waiting = nil
+	}
+}
+
+// except replaces h with other for the selected deliver_sm.
+func (h habit) except(selected func(n int) bool, other habit) habit {
+	return func(n int, respond func(time.Duration)) {
+		if selected(n) {
+			other(n, respond)
+		} else {
+			h(n, respond)
+		}
+	}
+}
+
+// A bufferedESME is a receiver whose unread PDUs wait in a buffer, as they do in a socket.
+type bufferedESME struct {
+	esme
+	longestWait time.Duration // of a PDU in the buffer; guarded by mu
+	done        chan struct{}
+}
+
+// receiveWith binds a receiver. The caller must close it.
+func (r *rig) receiveWith(h habit) *bufferedESME {
+	conn, frames := r.bindReceiver("any", 0x34)
+	e := &bufferedESME{esme: esme{t: r.t, conn: conn, heard: make(map[string]int)}, done: make(chan struct{})}
+	type arrival struct {
+		seq uint32
+		at  time.Time
+	}
+	buffer := make(chan arrival, 10_000)
+	go func() {
+		defer close(buffer)
+		for {
+			header, body, err := frames.Next()
+			if err != nil {
+				return
+			}
+			if header.ID == smpp.DeliverSMID {
+				e.hear(body)
+				buffer <- arrival{header.Sequence, time.Now()}
+			}
+		}
+	}()
+	go func() {
+		defer close(e.done)
+		n := 0
+		for pdu := range buffer {
+			e.mu.Lock()
+			e.longestWait = max(e.longestWait, time.Since(pdu.at))
+			e.mu.Unlock()
+			n++
+			h(n, func(after time.Duration) { e.respond(after, pdu.seq, smpp.StatusOK, &smpp.DeliverSMResp{}) })
+		}
+	}()
+	return e
+}
+
+func (e *bufferedESME) close() {
+	e.conn.Close()
+	<-e.done
+}
+
+func (e *bufferedESME) count() (distinct, repeats int) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	for _, times := range e.heard {
+		repeats += times - 1
+	}
+	return len(e.heard), repeats
+}
+
+// A submit_sm_resp waits in the client's buffer as long as the receipt before it.
+func TestSlowClientIsNotFlooded(t *testing.T) {
+	t.Parallel()
+	for _, tt := range []struct{ each, longestWait time.Duration }{
+		{20 * ms, 1500 * ms},
+		{50 * ms, 1500 * ms},
+		{150 * ms, 1500 * ms},
+		{900 * ms, 4000 * ms},
+	} {
+		t.Run(tt.each.String(), func(t *testing.T) {
+			inRig(t, func(t *testing.T, r *rig) {
+				r.queue("any", 300)
+				e := r.receiveWith(oneAtATime(tt.each))
+				pass(300*tt.each + time.Second)
+				e.close()
+				if got, repeats := e.count(); got != 300 || repeats > 0 {
+					t.Errorf("%d receipts and %d repeats, want 300 and 0", got, repeats)
+				}
+				if e.longestWait > tt.longestWait {
+					t.Errorf("a PDU waited %v in the client, want at most %v", e.longestWait, tt.longestWait)
+				}
+			})
+		})
+	}
+}
+
+func TestWindowDoesNotHoldBackOtherClients(t *testing.T) {
+	t.Parallel()
+	first := func(n int) bool { return n == 1 }
+	twentieth := func(n int) bool { return n%20 == 0 }
+	hundredth := func(n int) bool { return n%100 == 0 }
+	for _, tt := range []struct {
+		name     string
+		habit    habit
+		receipts int
+		within   time.Duration
+	}{
+		{"immediate", inParallel(0), 1500, time.Second},
+		{"distant", inParallel(100 * ms), 1500, 2500 * ms},
+		{"ignores 5%", inParallel(ms).except(twentieth, neverResponds), 1500, time.Second},
+		{"slow threads", inParallel(2 * time.Second), 1500, 33 * time.Second},
+		{"slow threads after a fast response", inParallel(2*time.Second).except(first, inParallel(0)), 1500, 53 * time.Second},
+		{"slow threads with rare fast responses", inParallel(2*time.Second).except(hundredth, inParallel(0)), 1500, 53 * time.Second},
+		{"batches of 50", inBatches(50), 1500, 2 * time.Second},
+		{"never responds", neverResponds, 100, 2 * time.Second},
+		{"responds once", habit(neverResponds).except(first, inParallel(0)), 100, 6 * time.Second},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			inRig(t, func(t *testing.T, r *rig) {
+				r.queue("any", tt.receipts)
+				e := r.receiveWith(tt.habit)
+				defer e.close()
+				pass(tt.within)
+				if got, repeats := e.count(); got != tt.receipts || repeats > 0 {
+					t.Errorf("%d receipts and %d repeats after %v, want %d and 0", got, repeats, tt.within, tt.receipts)
+				}
+			})
+		})
+	}
+}
+
+func TestClientThatSlowsGetsOneWindowOfRepeats(t *testing.T) {
+	t.Parallel()
+	inRig(t, func(t *testing.T, r *rig) {
+		r.queue("any", 600)
+		early := func(n int) bool { return n <= 200 }
+		e := r.receiveWith(oneAtATime(150*ms).except(early, oneAtATime(ms)))
+		defer e.close()
+		pass(80 * time.Second)
+		_, repeats := e.count()
+		left := store.OutboxSize(r.node.Store, "any")
+		if left > 0 || repeats > smpp.DefaultDeliverWindow {
+			t.Errorf("%d receipts are left after %d repeats, want none after at most one window", left, repeats)
+		}
+	})
+}
+
+func TestShortBindsThatNeverRespondGetAllReceipts(t *testing.T) {
+	t.Parallel()
+	inRig(t, func(t *testing.T, r *rig) {
+		r.queue("any", 60)
+		for i, bind := range []struct {
+			habit habit
+			want  int
+		}{
+			{neverResponds, minWindow},
+			{neverResponds, 60},
+			{oneAtATime(300 * ms), 60},
+			{neverResponds, minWindow}, // The previous bind has responded.
+		} {
+			e := r.receiveWith(bind.habit)
+			pass(500 * ms)
+			e.close()
+			if got, _ := e.count(); got != bind.want {
+				t.Errorf("bind %d got %d receipts, want %d", i, got, bind.want)
+			}
+			pass(time.Second)
+		}
+	})
+}

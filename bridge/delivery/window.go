@@ -1,0 +1,69 @@
+package delivery
+
+import "time"
+
+const (
+	minWindow = 4
+	// maxGrowth limits how far one response can raise the window, as a multiple of its place.
+	maxGrowth = 4
+	// maxQueueDelay is how long a deliver_sm should wait inside the client. A submit_sm_resp on the
+	// same connection waits as long, and client libraries give up after two seconds.
+	maxQueueDelay = time.Second
+	// The window is lifted after this much silence, before and after a bind's first response. The
+	// second value outlasts a client's usual pauses, but not the default response timeout.
+	firstSilence = time.Second
+	laterSilence = 5 * time.Second
+)
+
+// A window limits a bind's deliver_sm in flight to the number that the client responds to within
+// its fastest response time plus maxQueueDelay. The session enforces the upper limit, deliver_window.
+// The zero value is the window of a new bind.
+//
+// The place of a deliver_sm is the number in flight when it was sent, including itself.
+// Timeouts do not change the window, because some fast clients ignore a share of their receipts.
+type window struct {
+	size        int // values below minWindow mean minWindow
+	fastest     time.Duration
+	responded   bool
+	silentSince time.Time // the last response, or a later deliver_sm to the idle bind
+}
+
+// hasRoom reports whether another deliver_sm may be sent. A silent bind always has room, because
+// some clients never respond, and others respond in batches.
+func (w *window) hasRoom(inFlight int, now time.Time) bool {
+	if inFlight < max(w.size, minWindow) {
+		return true
+	}
+	silence := now.Sub(w.silentSince)
+	if w.responded {
+		return silence > laterSilence
+	}
+	return silence > firstSilence
+}
+
+// noteSent records a deliver_sm.
+func (w *window) noteSent(place int, now time.Time) {
+	if place == 1 {
+		w.silentSince = now
+	}
+}
+
+// noteResponse adapts the window to the response time of a deliver_sm.
+func (w *window) noteResponse(place int, took time.Duration, now time.Time) {
+	// The first places hardly queue, so they show the client's current speed. Without this reset,
+	// one fast response would make all responses of a slow, parallel client look late.
+	hardlyQueued := place <= minWindow
+	if !w.responded || hardlyQueued || took < w.fastest {
+		w.fastest = took
+	}
+	w.responded = true
+	w.silentSince = now
+
+	target := w.fastest + maxQueueDelay
+	capacity := int(time.Duration(place) * target / max(took, time.Millisecond))
+	if took > target {
+		w.size = capacity
+		return
+	}
+	w.size = max(w.size, min(capacity, maxGrowth*place))
+}
