@@ -7,7 +7,8 @@
 #
 # Read from the environment:
 #   OLD             a checkout of another version: bench_old.sh compares it with this one, and nothing else is measured
-#   BENCH_PARTS     parts to measure (defaults accepts latency http end-to-end sustained search snapshot away failover)
+#   BENCH_PARTS     parts to measure (defaults clients accepts latency http end-to-end sustained search snapshot away failover);
+#                   the further part slow-disk needs strace
 #   BENCH_RUNS      runs of each measurement (3)
 #   BENCH_SECONDS   length of an accept run (10)
 #   BENCH_RATE      messages per second for the latency of one node (20000)
@@ -33,7 +34,7 @@ set -euo pipefail
 old=${OLD:+$(realpath -m -- "$OLD")}
 cd "$(dirname "$0")/../.."
 
-parts=${BENCH_PARTS:-defaults accepts latency http end-to-end sustained search snapshot away failover}
+parts=${BENCH_PARTS:-defaults clients accepts latency http end-to-end sustained search snapshot away failover}
 runs=${BENCH_RUNS:-3}
 seconds=${BENCH_SECONDS:-10}
 rate=${BENCH_RATE:-20000}
@@ -54,6 +55,8 @@ nodes=$bin # the folder with the programs of the nodes
 most_stolen=${BENCH_STOLEN:-100}
 mode=(--binds 9 --window 200) # first arguments of smppload in the function "load"
 anew=
+client=sdk # the API client of the nodes that call choose_client: sdk or built-in
+wrapper=() # the command that start_node runs the node with
 taken= # percentage of CPU time stolen during the last run
 ticks_before= # CPU time of the nodes at the start of the last run
 export SMPP_PASSWORD=secret # password of the accounts of `smppbridged dev`
@@ -110,7 +113,16 @@ start_echo() { start_server "$bin/smppload" echo --listen 127.0.0.1:0; }
 start_node() {
 	rm -rf "$work/data"
 	mkdir "$work/data"
-	start_server "$nodes/smppbridged" dev --smpp 127.0.0.1:0 --http 127.0.0.1:0 --data "$work/data" "$@"
+	start_server "${wrapper[@]}" "$nodes/smppbridged" dev --smpp 127.0.0.1:0 --http 127.0.0.1:0 --data "$work/data" "$@"
+}
+
+# choose_client ADDRESS makes the node at this admin address use $client. New policies name the SDK.
+choose_client() {
+	[ "$client" = built-in ] || return 0
+	"$nodes/smppctl" policy show --http "$1" >"$work/policy.yaml"
+	grep -q '^ *client: sdk' "$work/policy.yaml" || fail "the policy does not name the SDK"
+	sed -i '/^ *client: sdk/d' "$work/policy.yaml"
+	"$nodes/smppctl" policy apply --http "$1" --yes "$work/policy.yaml" >"$work/apply.log" 2>&1 || fail "smppctl policy apply failed"
 }
 
 # load NAME FLAG... does one run and records its figures under NAME. If $anew is set, a repeated run gets a
@@ -292,6 +304,7 @@ until_imported() {
 	local began ticks ms=-1 sent=0
 	local most_stolen=100 # A repeated list would count towards the time, but not the messages.
 	start_node --http "$(http_of 1)"
+	choose_client "$(http_of 1)"
 	load warm-up --messages 9 --duration 0 --dest-prefix 139 # the first bind checks a password hash
 	began=$(date +%s%3N)
 	ticks=$(node_ticks)
@@ -312,6 +325,28 @@ until_imported() {
 sustained() {
 	until_imported "$1-full" "$sustained_seconds" "$sustained_messages"
 	until_imported "$1-steady" 0 $((10 * search_rate)) --rate "$search_rate"
+}
+
+sustained_by_client() {
+	local client
+	for _ in $(seq "$runs"); do
+		for client in sdk built-in; do
+			sustained "$client"
+		done
+	done
+}
+
+# slow_disk measures one bind against a sending node whose syncs are delayed.
+slow_disk() {
+	local wrapper ms window
+	for ms in 10 30; do
+		wrapper=(strace -D -f --seccomp-bpf -o /dev/null -e trace=fsync,fdatasync -e "inject=fsync,fdatasync:delay_exit=${ms}000")
+		for window in 1 10; do
+			start_node
+			load "sync-$ms-$window" --binds 1 --window "$window" --duration "${seconds}s" --registered
+			stop_server
+		done
+	done
 }
 
 # search_under_load NAME sends messages with receipts at a steady rate. Five times, it runs
@@ -353,11 +388,13 @@ loadavg=$(cut -d ' ' -f 1 /proc/loadavg)
 streamed=-
 
 if wanted defaults; then defaults; fi
+if wanted clients; then clients; fi
+if wanted slow-disk; then for _ in $(seq "$runs"); do slow_disk; done; fi
 if wanted accepts; then accepts; fi
 if wanted latency; then latencies; fi
 if wanted http; then http_accepts; fi
 if wanted end-to-end; then end_to_end; fi
-if wanted sustained; then for _ in $(seq "$runs"); do sustained sustained; done; fi
+if wanted sustained; then sustained_by_client; fi
 if wanted search; then for _ in $(seq "$runs"); do search_under_load searched; done; fi
 if wanted snapshot; then snapshots; fi
 if wanted away; then absences; fi
@@ -382,7 +419,12 @@ row "HTTP accepts with a ref, 200 connections" http ok_per_second
 row "  when $http_rate/s are offered" http-at-rate ok_per_second
 row "end to end with receipts, batchable" batched completed_per_second
 row "end to end with receipts, one call each" single completed_per_second
-row "sustained: batchable, and in the journal" sustained-full imported_per_second
+row "sustained: batchable, and in the journal" sdk-full imported_per_second
+row "  with the built-in client" built-in-full imported_per_second
+for ms in 10 30; do
+	row "one bind, syncs of $ms ms, window 1" "sync-$ms-1" ok_per_second
+	row "  window 10" "sync-$ms-10" ok_per_second
+done
 cat <<END
 
 | milliseconds                                 |       p50 |       p99 |     p99.9 | gen. late |
@@ -410,12 +452,14 @@ gen. us: processor time of the load generator per message. gen. late: how late t
 generator itself sent, 99 of 100; the latencies contain it.
 END
 if wanted defaults; then print_defaults; fi
+if wanted clients; then print_clients; fi
 if [ -e "$work/single.completed_per_second" ]; then
 	awk -v node="$(median single completed_per_second)" -v sdk="$(median sdk ok_per_second)" -v spread="$(spread sdk ok_per_second)" \
 		'BEGIN { printf "The SDK alone against the same simulator: %.0f calls/s (%s); the node, one call each: %.0f%% of it.\n", sdk, spread, 100 * node / sdk }'
 fi
-if [ -e "$work/sustained-steady.node_us" ]; then
-	echo "A message at $search_rate/s, with its receipt and its import: $(median sustained-steady node_us) us of the node's CPU time."
+if wanted sustained; then
+	echo "A message at $search_rate/s, with its receipt and its import: $(median sdk-steady node_us) us of the node's CPU time," \
+		"or $(median built-in-steady node_us) us with the built-in client."
 fi
 if [ -e "$work/searched.missed" ]; then
 	echo "find --phone at $search_rate/s, for a message of 2 s ago: $(median searched find_ms) ms, longest" \

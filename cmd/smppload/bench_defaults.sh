@@ -107,6 +107,36 @@ single_calls() {
 	stop_cluster
 }
 
+# cost_of_codes records the node's CPU time for a code with its receipt, at 400 codes a second.
+cost_of_codes() {
+	local codes=$((400 * seconds)) ticks
+	start_site queue
+	choose_client "$(listener_of http)"
+	ticks=$(node_ticks)
+	submit otp "$code_text" --messages "$codes" --rate 400 &
+	pids[2]=$!
+	await $((120 + seconds)) all_reported "$codes"
+	echo $((1000000 * ($(node_ticks) - ticks) / $(getconf CLK_TCK) / codes)) >>"$work/$client.code_us"
+	end_member 2 TERM
+	stop_server
+	stop_cluster
+}
+
+clients() {
+	local client
+	echo "API clients: $runs runs of $seconds s each" >&2
+	for _ in $(seq "$runs"); do
+		for client in sdk built-in; do
+			cost_of_codes
+		done
+	done
+}
+
+print_clients() {
+	echo "A code at 400/s, with default settings and a report queue: $(median sdk code_us) us of the node's CPU time" \
+		"($(spread sdk code_us)), or $(median built-in code_us) us ($(spread built-in code_us)) with the built-in client."
+}
+
 defaults() {
 	echo "default settings: $runs runs" >&2
 	for _ in $(seq "$runs"); do
