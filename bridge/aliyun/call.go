@@ -49,10 +49,14 @@ func (p reply) fault() string {
 }
 
 func (r *route) exchange(ctx context.Context, keys Keys, q request) (httpcall.Response, *httpcall.Failure) {
-	if r.SDK {
-		return r.callSDK(ctx, keys, q)
+	if !r.SDK {
+		return r.http.Do(ctx, r.sign(keys, q), q.writeBy)
 	}
-	return r.http.Do(ctx, r.sign(keys, q), q.writeBy)
+	signed := r.signWithSDK(keys, q)
+	if signed == nil {
+		return httpcall.Response{}, &httpcall.Failure{Code: codeNoCredentials, Detail: "the SDK made no request"}
+	}
+	return r.http.Do(ctx, signed, q.writeBy)
 }
 
 func (r *route) sign(keys Keys, q request) *http.Request {

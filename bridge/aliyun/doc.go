@@ -47,7 +47,8 @@
 // # The SDK
 //
 // Calls use the request and response types of the official SDK, which package sdkcodec converts.
-// This version of the SDK has no types for the calls in filing.go. The SDK's client needs more
-// CPU time, so only routes with Route.SDK use it (sdk.go).
+// This version of the SDK has no types for the calls in filing.go. With Route.SDK, the SDK's client
+// builds and signs each request (sdk.go). Otherwise package acs does, with less CPU time. In both
+// cases, this package sends the request and reads the response.
 // TestRequestsEqualTheSDKs checks that this package and the SDK send the same requests.
 package aliyun

@@ -43,7 +43,7 @@ const (
 	codeRedirected     = httpcall.Redirected
 	codeBadAnswer      = httpcall.BadAnswer // the response has an unknown format
 	codeServerError    = "server_error"     // HTTP 5xx with an unknown code
-	codePanic          = "sdk_panic"
+	codePanic          = "sdk_panic"        // no longer occurs, but policies and stored results may name it
 
 	codePhoneLimit   = "isv.BUSINESS_LIMIT_CONTROL" // a phone number's daily limit, or an unrecognised limit
 	codePhoneMinute  = codePhoneLimit + ".minute"   // a suffix that phoneLimitCode adds to the API's code

@@ -30,7 +30,7 @@ type Route struct {
 	Endpoint    string // host[:port]
 	Plain       bool   // selects HTTP instead of HTTPS, for simulators
 	RPCV1       bool   // selects the older RPC v1 request signature (HMAC-SHA1) instead of ACS3
-	SDK         bool   // makes the calls with the official SDK's client (China site, ACS3 only)
+	SDK         bool   // builds and signs the requests with the official SDK's client (China site, ACS3 only)
 	Credentials Credentials
 	Workers     int           // maximum number of concurrent API calls (default DefaultWorkers)
 	Timeout     time.Duration // time limit for a request and its answer (default DefaultTimeout)

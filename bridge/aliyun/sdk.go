@@ -1,10 +1,7 @@
 package aliyun
 
 import (
-	"bytes"
-	"context"
 	"errors"
-	"io"
 	"net/http"
 	"os"
 	"slices"
@@ -18,57 +15,37 @@ import (
 	"github.com/alibabacloud-go/tea/tea"
 
 	"smppbridge/bridge/aliyun/acs"
-	"smppbridge/bridge/provider/httpcall"
 )
 
 var (
 	errSDKDebug = errors.New("client: sdk would print phone numbers and texts; remove dara from the environment variable DEBUG")
-	errExchange = errors.New("no answer")
+	errSigned   = errors.New("the route sends the signed request")
 )
 
 // sdkPrints reports whether the environment makes the SDK print each request.
 func sdkPrints() bool { return slices.Contains(strings.Split(os.Getenv("DEBUG"), ","), "dara") }
 
-// An sdkExchange is the SDK's HTTP client for one call. The SDK's own transport has no write
-// deadline and follows redirects, so the request uses the route's connections. The exchange keeps
-// the response, because the SDK's errors lose the HTTP status and quote the request.
-type sdkExchange struct {
-	do       func(*http.Request) (httpcall.Response, *httpcall.Failure)
-	used     bool
-	response httpcall.Response
-	failure  *httpcall.Failure
+// A requestRecorder is the SDK's HTTP client for one call. It sends nothing, because the SDK's
+// transport has no write deadline and follows redirects, and its errors lose the HTTP status.
+type requestRecorder struct{ signed *http.Request }
+
+// Call implements the SDK's interface HttpClient. Its error ends the SDK's call.
+func (r *requestRecorder) Call(req *http.Request, _ *http.Transport) (*http.Response, error) {
+	r.signed = req
+	return nil, errSigned
 }
 
-// Call implements the SDK's interface HttpClient. It writes at most one request.
-func (x *sdkExchange) Call(req *http.Request, _ *http.Transport) (*http.Response, error) {
-	if x.used {
-		return nil, errExchange
-	}
-	x.used, x.failure = true, &httpcall.Failure{Code: codePanic}
-	if x.response, x.failure = x.do(req); x.failure != nil {
-		return nil, errExchange
-	}
-	return &http.Response{StatusCode: x.response.Status, Header: x.response.Header, Body: io.NopCloser(bytes.NewReader(x.response.Body))}, nil
-}
-
-// callSDK makes one request with the client of the official SDK.
-func (r *route) callSDK(ctx context.Context, keys Keys, q request) (httpcall.Response, *httpcall.Failure) {
-	x := &sdkExchange{
-		do:      func(req *http.Request) (httpcall.Response, *httpcall.Failure) { return r.http.Do(ctx, req, q.writeBy) },
-		failure: &httpcall.Failure{Code: codeNoCredentials, Detail: "the SDK made no request"},
-	}
-	func() {
-		defer func() { _ = recover() }() // the SDK panics on some malformed answers; x has the result
-		_ = r.invokeSDK(keys.signingKey(), q, x)
-	}()
-	return x.response, x.failure
+// signWithSDK returns the request that the official SDK builds and signs, or nil if it makes none.
+func (r *route) signWithSDK(keys Keys, q request) *http.Request {
+	var recorder requestRecorder
+	_ = r.invokeSDK(keys.signingKey(), q, &recorder) // An error other than errSigned may quote the request.
+	return recorder.signed
 }
 
 // invokeSDK creates a client for each call. That is cheap, and a shared client has data races.
-// The error may hold private data.
-func (r *route) invokeSDK(key acs.Key, q request, x *sdkExchange) error {
+func (r *route) invokeSDK(key acs.Key, q request, recorder *requestRecorder) error {
 	client, err := dysms.NewClient(&openapi.Config{
-		Endpoint: &r.Endpoint, Protocol: new(r.scheme()), HttpClient: x,
+		Endpoint: &r.Endpoint, Protocol: new(r.scheme()), HttpClient: recorder,
 		AccessKeyId: &key.ID, AccessKeySecret: &key.Secret, SecurityToken: &key.Token,
 		NoProxy: &r.Endpoint, // otherwise the SDK sends the proxy's password to the API
 		GlobalParameters: &openapi.GlobalParameters{Headers: map[string]*string{

@@ -183,3 +183,31 @@ func TestSDKRoute(t *testing.T) {
 		t.Error("the route was accepted although the SDK would print its requests")
 	}
 }
+
+func TestSDKRouteSignsWithTemporaryKeys(t *testing.T) {
+	const token = "a-token+/="
+	addr, requests := capture(t)
+	route := plainRoute(t, addr)
+	route.SDK = true
+	route.Credentials = static{keysOf(testKeyID, testSecret, token)}
+	newClient(t, nil, route).Send(t.Context(), testCall())
+	if len(requests) != 1 {
+		t.Fatalf("requests = %d, want 1", len(requests))
+	}
+	got := (<-requests).header
+	if got["x-acs-security-token"] != token || !strings.Contains(got["authorization"], "x-acs-security-token") {
+		t.Errorf("headers = %v, want the token, covered by the signature", got)
+	}
+}
+
+// The SDK refuses to sign without a secret.
+func TestSDKRouteSendsNothingUnsigned(t *testing.T) {
+	addr, requests := capture(t)
+	route := plainRoute(t, addr)
+	route.SDK = true
+	r := newClient(t, nil, route).route("main")
+	got := r.call(t.Context(), keysOf(testKeyID, "", ""), request{action: sendAction})
+	if got.code != codeNoCredentials || len(requests) != 0 {
+		t.Errorf("code = %q after %d requests, want %q and no request", got.code, len(requests), codeNoCredentials)
+	}
+}
