@@ -139,6 +139,7 @@ func newMigration(t *testing.T) *migration {
 	m.addresses = strings.NewReplacer("127.0.0.1:18080", m.startSimulator(), "127.0.0.1:2775", smppAddr,
 		"port = 2776", "port = "+centrePort, "smsc.example.com:2775", smsc.addrs["SMPP"])
 	m.reportURL = "http://" + callback + "/callback/" + migrationSecret + "/smsreport"
+	daemontest.Program(t, "smppctl") // The daemon's folder may hold an outdated one.
 	m.env = []string{"PATH=" + filepath.Dir(daemontest.Program(t, "smppbridged")) + ":" + os.Getenv("PATH"), "HOME=" + m.dir, cli.HTTPEnv + "=" + admin}
 	for name, content := range map[string]string{
 		"kannel.conf":      m.readWithAddresses("testdata/migration/kannel.conf"),

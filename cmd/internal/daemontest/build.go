@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime/debug"
 	"slices"
 	"strings"
 	"sync"
@@ -28,9 +29,11 @@ func Program(t testing.TB, name string) string {
 
 var builds sync.Map // one call of build for each program
 
-// build updates a program in the folder bin, with the flags of "make build". So all test
-// processes share one build, and they test the program that users get. Quick tests can have
-// other flags (QUICK in the Makefile), so their programs go to bin/quick.
+// programDir is shared by all test processes. It is not bin itself, because "make install" would
+// then install a program with the settings of a test, such as cgo.
+const programDir = "bin/test/"
+
+// build updates a program in programDir.
 func build(name string) (string, error) {
 	out, err := exec.Command("go", "list", "-m", "-f", "{{.Dir}}", "smppbridge").Output()
 	if err != nil {
@@ -51,14 +54,28 @@ func build(name string) (string, error) {
 	if err := syscall.Flock(int(lock.Fd()), syscall.LOCK_EX); err != nil {
 		return "", err
 	}
-	bin := "bin/"
-	if testing.Short() {
-		bin = "bin/quick/"
-	}
-	cmd := exec.Command("go", "build", "-trimpath", "-o", bin, "./cmd/"+name)
-	cmd.Dir, cmd.Env = root, slices.Concat(callerEnvironment, []string{"CGO_ENABLED=0"})
+	cmd := buildCommand(name)
+	cmd.Dir = root
 	if out, err := cmd.CombinedOutput(); err != nil {
 		return "", fmt.Errorf("%w\n%s", err, out)
 	}
-	return filepath.Join(root, bin, name), nil
+	return filepath.Join(root, programDir, name), nil
+}
+
+// buildCommand inherits GOFLAGS and CGO_ENABLED from "go test", and adds no settings of its own.
+// It therefore finds the packages that "go test" has compiled in the build cache.
+func buildCommand(name string) *exec.Cmd {
+	cmd := exec.Command("go", "build", "-o", programDir, "./cmd/"+name)
+	cmd.Env = callerEnvironment
+	if HasRaceDetector() {
+		// Only the detector needs cgo. The programs run without it, and share the cache of "make build".
+		cmd.Env = slices.Concat(callerEnvironment, []string{"CGO_ENABLED=0"})
+	}
+	return cmd
+}
+
+// HasRaceDetector reports whether the running test was built with -race.
+func HasRaceDetector() bool {
+	info, ok := debug.ReadBuildInfo()
+	return ok && slices.Contains(info.Settings, debug.BuildSetting{Key: "-race", Value: "true"})
 }

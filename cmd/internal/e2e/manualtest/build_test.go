@@ -89,11 +89,11 @@ func TestInstallNeedsNoGoAndHasTheLicences(t *testing.T) {
 		t.Skip("it collects the licences, which takes seconds")
 	}
 	bin, target := t.TempDir(), t.TempDir()
-	// With these copies, the build need not link the programs again.
+	// With these copies and --old-file, make need not compile the programs again with its own flags.
 	if out, err := inRoot("cp", daemontest.Program(t, "smppbridged"), daemontest.Program(t, "smppctl"), bin); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
-	if out, err := inRoot("make", "build", "BIN="+bin, "GO="+goWithoutLicence(t), "PROGRAMS=smppbridged smppctl"); err != nil {
+	if out, err := inRoot("make", "--old-file=programs", "build", "BIN="+bin, "GO="+goWithoutLicence(t)); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
 	if out, err := inRoot("make", "install", "BIN="+bin, "GO=/no/go", "SUDO_USER=", "DESTDIR="+target, "PREFIX=/opt/sms"); err != nil {

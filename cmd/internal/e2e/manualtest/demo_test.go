@@ -2,6 +2,7 @@ package manualtest
 
 import (
 	"os/exec"
+	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
@@ -12,14 +13,14 @@ import (
 func TestDemoFitsAScreenAndMatchesTheREADME(t *testing.T) {
 	daemontest.SkipIfShort(t)
 	daemontest.Program(t, "smppbridged")
-	daemontest.Program(t, "smppctl")
-	demo := exec.Command("cmd/demo.sh")
+	bin := filepath.Dir(daemontest.Program(t, "smppctl"))
+	demo := exec.Command("cmd/demo.sh", bin)
 	demo.Dir = root
 	output, err := demo.CombinedOutput()
 	if err != nil {
 		t.Fatalf("%v\n%s", err, output)
 	}
-	out := string(output)
+	out := strings.ReplaceAll(string(output), bin, "bin")
 
 	quoted := matches(regexp.MustCompile("(?s)\nThe demo .*?```\n(.+?)```"), readFiles(t, ".md")["README.md"])
 	if len(quoted) != 1 || !strings.Contains(out, quoted[0]) {

@@ -34,7 +34,7 @@ func TestRaiseReachesExistingThreads(t *testing.T) {
 	close(raised)
 	ended.Wait()
 	if errors.Is(err, errors.ErrUnsupported) {
-		t.Skip("the race detector needs cgo")
+		t.Skip("needs CGO_ENABLED=0")
 	}
 	if err != nil {
 		t.Fatal(err)
