@@ -257,7 +257,7 @@ type Route struct {
 
 	RestAtOnce bool `yaml:"rest_at_once"` // stop all routes of the Alibaba Cloud account after one account error, instead of waiting for errors with different phone numbers
 
-	Client string `yaml:"client" since:"5"` // "sdk" = send and query through the client of Alibaba Cloud's official SDK (kind dysmsapi only); empty = the built-in client, which is faster
+	Client string `yaml:"client" since:"5"` // "sdk" = Alibaba Cloud's official SDK builds and signs the requests (kind dysmsapi only); empty = the built-in client does
 
 	SMPP       RouteSMPP       `yaml:"smpp"`        // settings for a route of kind smpp
 	Tencent    RouteTencent    `yaml:"tencent"`     // settings for a route of kind tencent

@@ -452,9 +452,10 @@ routes:
     # stop all routes of the Alibaba Cloud account after one account error, instead of waiting for errors with different
     # phone numbers
     rest_at_once: false
-    # "sdk" = send and query through the client of Alibaba Cloud's official SDK (kind dysmsapi only); empty = the
-    # built-in client, which is faster
-    client: ""
+    # "sdk" = Alibaba Cloud's official SDK builds and signs the requests (kind dysmsapi only); empty = the built-in
+    # client does
+    # (`smppctl init` writes "sdk". Delete the line to save CPU time.)
+    client: sdk
     # settings for a route of kind smpp
     smpp:
       # connect with TLS; the server's certificate must match the endpoint's host; default false

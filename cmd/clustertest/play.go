@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"strings"
 	"sync/atomic"
 )
 
@@ -110,7 +111,7 @@ func (p *player) scene(ctx context.Context, s scene) error {
 		}
 	}
 	row.close(p.late())
-	if s.moves || s.hostile {
+	if s.moves || s.hostile || s.upgrade {
 		p.drop(ctx)
 	}
 	return nil
@@ -129,11 +130,12 @@ func (p *player) late() int {
 // need creates a cluster for a round of s, unless the previous cluster can be reused.
 func (p *player) need(ctx context.Context, s scene) error {
 	bin := p.options.programs
+	policy := p.lab.api.policy(policyText)
 	if s.upgrade {
 		p.drop(ctx)
 		bin.daemon = p.options.released
+		policy = strings.ReplaceAll(policy, " client: sdk,", "") // The first release does not know the key.
 	}
-	policy := p.lab.api.policy(policyText)
 	if s.hostile {
 		p.drop(ctx)
 		policy = p.lab.api.policy(hostilePolicy)

@@ -42,7 +42,11 @@ func bookshop(t *testing.T, more ...aliyunsim.Template) *aliyunsim.Server {
 
 // initArgs returns the command line for a downloaded key and an empty folder.
 func initArgs(t *testing.T, sim *aliyunsim.Server, secret string) (args []string, dir string) {
-	api := httptest.NewServer(sim.Handler())
+	return initArgsFor(t, sim.Handler(), secret)
+}
+
+func initArgsFor(t *testing.T, provider http.Handler, secret string) (args []string, dir string) {
+	api := httptest.NewServer(provider)
 	t.Cleanup(api.Close)
 	key, dir := t.TempDir()+"/AccessKey.csv", t.TempDir()+"/node"
 	cli.Must(os.WriteFile(key, []byte("\ufeffAccessKey ID,AccessKey Secret\r\nLTAI5tKey,"+secret+"\r\n"), 0o644))

@@ -10,4 +10,7 @@ signatures: [速通银行]
 classes: {otp: {newest_only: true}} # a code that is late never follows a newer one
 templates:
   - {code: SMS_271530001, class: otp, text: "您的验证码是${code}，5分钟内有效。", vars: {code: {kind: digits}}}
-routes: [{name: mainland, endpoint: dysmsapi.aliyuncs.com}]
+routes:
+  - name: mainland
+    endpoint: dysmsapi.aliyuncs.com
+    client: sdk # Alibaba Cloud's SDK signs the requests; delete this line to save CPU time

@@ -184,9 +184,9 @@ if [ -d released ]; then
 	chmod 0644 $etc/*.yaml
 	# The first release gets the start policy, without the keys that it does not know.
 	printf 'sim-key\nsim-secret\n' >$etc/access_key
-	sed -e '/newest_only/d; /ton_1/d' -e "s|HASH .*|$(echo "$SMPP_PASSWORD" | unpacked/usr/bin/smppctl hash-password)|" \
+	sed -e '/newest_only/d; /ton_1/d; /client: sdk/d' -e "s|HASH .*|$(echo "$SMPP_PASSWORD" | unpacked/usr/bin/smppctl hash-password)|" \
 		-e 's/SMS_271530001/SMS_100000001/; s/有效。/有效，请勿泄露。/' \
-		-e 's/dysmsapi.aliyuncs.com/"127.0.0.1:18080", plain: true/' start-policy.yaml >$etc/policy.yaml
+		-e 's/dysmsapi.aliyuncs.com/"127.0.0.1:18080"\n    plain: true/' start-policy.yaml >$etc/policy.yaml
 	cp released/smppbridged unpacked/usr/bin/smppctl /usr/local/bin/
 	cp released/smppbridged.service /etc/systemd/system/
 	hash -r

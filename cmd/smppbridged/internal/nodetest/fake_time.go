@@ -5,8 +5,6 @@ import (
 	"net"
 	"net/http"
 	"net/netip"
-	"runtime/debug"
-	"slices"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -118,14 +116,9 @@ func Subtest(t *testing.T, name string, test func(*testing.T)) (passed bool) {
 // race detector.
 func NeedsRealTime(t *testing.T) {
 	t.Helper()
-	if !hasRaceDetector() {
+	if !daemontest.HasRaceDetector() {
 		daemontest.SkipIfShort(t)
 	}
-}
-
-func hasRaceDetector() bool {
-	build, ok := debug.ReadBuildInfo()
-	return ok && slices.Contains(build.Settings, debug.BuildSetting{Key: "-race", Value: "true"})
 }
 
 // runInRealTime runs a parallel subtest that [NeedsRealTime]. It waits for all serial subtests.

@@ -1,6 +1,7 @@
 package nodetest
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"log/slog"
@@ -40,6 +41,7 @@ type volumeSetup struct {
 	connections int // the provider's limit; 0 means none
 	faults      aliyunsim.Faults
 	threeNodes  bool
+	withoutSDK  bool
 }
 
 // A volumeSite has one bind for lists of notifications, and one for one-time codes.
@@ -100,6 +102,9 @@ func (v volumeSetup) policy(t *testing.T, endpoint string) []byte {
 	text, err := os.ReadFile("testdata/init_policy.yaml")
 	if err != nil {
 		t.Fatal(err)
+	}
+	if v.withoutSDK {
+		text = bytes.Replace(text, []byte("client: sdk"), nil, 1)
 	}
 	route := "plain: true"
 	if v.queryQPS > 0 {

@@ -51,21 +51,23 @@ func TestVolumeOfReceipts(t *testing.T) {
 
 // Timed runs vary too much to show a slow creep. The count includes the simulator and the client.
 func TestVolumeAllocations(t *testing.T) {
-	if hasRaceDetector() {
+	if daemontest.HasRaceDetector() {
 		t.Skip("the race detector changes the allocations")
 	}
 	daemontest.SkipIfShort(t) // The quick run compiles without inlining.
 	const count, margin = 4000, 1.05
 	for _, tt := range []struct {
 		name     string
-		reports  reportMethod
+		setup    volumeSetup
 		measured float64
 	}{
-		{"push", byPush, 142},
-		{"polling", byPolling, 802},
+		{"SDK, push", volumeSetup{reports: byPush}, 148},
+		{"SDK, polling", volumeSetup{reports: byPolling}, 1134},
+		{"built-in, push", volumeSetup{reports: byPush, withoutSDK: true}, 142},
+		{"built-in, polling", volumeSetup{reports: byPolling, withoutSDK: true}, 802},
 	} {
 		RunInFakeTime(t, tt.name, func(t *testing.T) {
-			s := volumeSetup{reports: tt.reports}.start(t)
+			s := tt.setup.start(t)
 			var before, after runtime.MemStats
 			runtime.ReadMemStats(&before)
 			s.sendList(count)

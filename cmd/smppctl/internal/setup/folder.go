@@ -43,6 +43,7 @@ var packaged = []string{
 	"9569d0d75fbf0afa19ee7f5377d6b6c00e9921f84a8bbd6e260c6df81882e86f",
 	"c6f0152331f4ff6a5e81cc9ac030d4831cd7cfc7c5bc24bc18c09c74fd136fb9",
 	"17710f491a508646cc1c8359d2b10f4d1cf79c0ec8cbc9a9263577e773a2efa7",
+	"48cbc2690adf3b88583c77683d13e2d4fdd4bab3fb4444cd77376d22abc9b130",
 }
 
 // A Conflict is something in the folder that must not be replaced.

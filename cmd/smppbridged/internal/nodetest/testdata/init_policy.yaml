@@ -10,6 +10,7 @@ classes:
 routes:
   - name: mainland
     endpoint: "ENDPOINT"
+    client: sdk
     plain: true
 signatures:
   - "速通银行"
