@@ -73,6 +73,7 @@
 // at once, or with 8 on a route that has stopped answering.
 //
 // Polls have a separate pool, with 32 places up to a query_qps of 200 and proportionally more above.
+// A route with a lower current rate uses proportionally fewer, but at least 8, plus those of its slow polls.
 // Urgent messages are polled first, with half of query_qps, and get more only if no other message
 // needs it. Eight failed queries in a row halve a route's rate for a minute, but not below 20.
 package outcome

@@ -18,6 +18,8 @@ const (
 	baseQPS      = 200
 	pollParallel = 32  // maximum number of concurrent polls, including slow ones
 	pollPage     = 256 // messages per page (see dueScan)
+
+	minPollPlaces = 8 // concurrent polls at a low rate, not counting the slow ones
 )
 
 // scaled adapts pollParallel or pollPage to a query_qps.
@@ -54,7 +56,8 @@ type lane struct {
 // reaches the age reportWithin, the poller gives up and sets the final state "unknown".
 type poller struct {
 	outcomes       *Outcomes
-	pools          map[int]*queryPool // by size, so all routes up to baseQPS share one
+	pools          map[int]*queryPool    // by size, so all routes up to baseQPS share one
+	places         map[int]chan struct{} // see placesFor
 	urgent, others lane
 	urgentAt       time.Time // when askUrgent last returned
 	askedEarly     earlyQueries
@@ -64,6 +67,7 @@ func newPoller(o *Outcomes) *poller {
 	return &poller{
 		outcomes: o,
 		pools:    make(map[int]*queryPool),
+		places:   make(map[int]chan struct{}),
 		// If reports are slow, repeated early queries must not displace the polls that would find them.
 		urgent:     lane{urgent: true, order: []stage{after10s, overdue, after30s, after60s}},
 		others:     lane{order: []stage{overdue, after60s, after30s, after10s}},
@@ -144,15 +148,26 @@ func (p *poller) start(ctx context.Context, g *pollGroup) {
 	if !p.outcomes.queries.responsive(g.route) {
 		return
 	}
-	job := queryJob{route: g.route, ask: func(ctx context.Context, f *findings) error { return p.askGroup(ctx, g, f) }}
+	job := queryJob{places: p.placesFor(g), ask: func(ctx context.Context, f *findings) error { return p.askGroup(ctx, g, f) }}
 	for i := range g.messages {
 		job.subjects = append(job.subjects, g.messages[i].Number)
 	}
 	size := scaled(pollParallel, g.qps())
 	if p.pools[size] == nil {
-		p.pools[size] = newQueryPool(p.outcomes, size, 0)
+		p.pools[size] = newQueryPool(p.outcomes, size*jobsPerPlace, size)
 	}
 	p.pools[size].start(ctx, job)
+}
+
+// placesFor returns the places for a group's query. Their number follows the route's current rate, so
+// that a low rate leaves a gateway's connections to the sends. Routes with the same number share them.
+func (p *poller) placesFor(g *pollGroup) chan struct{} {
+	rate := p.outcomes.queries.rate(g.route, g.qps())
+	size := max(minPollPlaces, pollParallel*rate/baseQPS)
+	if p.places[size] == nil {
+		p.places[size] = make(chan struct{}, size)
+	}
+	return p.places[size]
 }
 
 // A pollRound holds the messages that one call of collect has found.

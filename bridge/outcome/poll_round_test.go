@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"smppbridge/bridge/provider"
@@ -106,6 +107,75 @@ func TestRoutesShareThePlacesOfPolls(t *testing.T) {
 	})
 }
 
+// failQueries records failed queries of the route "other".
+func (r *rig) failQueries(count int, took time.Duration) {
+	for range count {
+		r.queries.spend("other", baseQPS)
+		r.queries.noteResult("other", rejectedQuery{}, took)
+	}
+}
+
+func TestConcurrentPollsFollowTheRate(t *testing.T) {
+	const fast = 400 * time.Millisecond
+	for _, tt := range []struct {
+		name     string
+		routes   []string
+		failures int
+		takes    time.Duration
+		want     int
+	}{
+		{"query_qps 20", []string{"api"}, 0, fast, 8},
+		{"two routes with 20", []string{"api", "centre"}, 0, fast, 8},
+		{"query_qps 200", []string{"other"}, 0, fast, 32},
+		{"20 beside 200", []string{"api", "other"}, 0, fast, 32},
+		{"200 is halved", []string{"other"}, maxFailures, fast, 16},
+		{"slow polls step aside", []string{"api"}, 0, 3 * slowQuery / 2, 16},
+		{"slow polls stay within the pool", []string{"api"}, 0, time.Hour, 32},
+	} {
+		inRig(t, tt.name, func(t *testing.T, r *rig) {
+			r.failQueries(tt.failures, 0)
+			for _, route := range tt.routes {
+				r.sentAgo(route, NextPoll(0), rigBatch(100)...)
+			}
+			if api := r.askSlowly(r.poll, 10*time.Second, always(tt.takes)); api.peak != tt.want {
+				t.Errorf("%d polls ran at once, want %d", api.peak, tt.want)
+			}
+		})
+	}
+}
+
+func TestSkippedRouteIsNotPolled(t *testing.T) {
+	inRig(t, "beside a route that answers", func(t *testing.T, r *rig) {
+		r.sentAgo("other", 0, rigCode())
+		r.sentAgo("api", 0, rigMessage())
+		time.Sleep(NextPoll(0))
+		r.failQueries(maxUnanswered, slowQuery)
+		skipped, others := r.askSlowly(r.poll, skipPeriod-pollEvery, always(0)).counts()
+		if skipped != 0 || others != 1 {
+			t.Errorf("%d polls on the skipped route and %d on the other, want 0 and 1", skipped, others)
+		}
+		if resumed, _ := r.askSlowly(r.poll, 3*pollEvery, always(0)).counts(); resumed != 1 {
+			t.Errorf("%d polls after the skip period, want 1", resumed)
+		}
+	})
+}
+
+func TestRouteWithPushesGetsNoEarlyQuery(t *testing.T) {
+	inRig(t, "beside a route without", func(t *testing.T, r *rig) {
+		r.sources.notePush("other")
+		synctest.Wait()
+		r.sentAgo("other", 0, rigCode())
+		r.sentAgo("api", 0, rigMessage())
+		pushed, others := r.askSlowly(r.poll, NextPoll(0)-pollEvery, always(0)).counts()
+		if pushed != 0 || others != len(askEarlyAfter) {
+			t.Errorf("%d early queries with pushes and %d without, want 0 and %d", pushed, others, len(askEarlyAfter))
+		}
+		if regular, _ := r.askSlowly(r.poll, 3*pollEvery, always(0)).counts(); regular != 1 {
+			t.Errorf("%d regular polls with pushes, want 1", regular)
+		}
+	})
+}
+
 func TestScanReturnsToMessagesThatItHasPassed(t *testing.T) {
 	inRig(t, "they are wanted later", func(t *testing.T, r *rig) {
 		r.sentAgo("api", NextPoll(0), rigBatch(3*pollPage)...)
@@ -197,10 +267,7 @@ func TestThrottledPollStaysDue(t *testing.T) {
 	} {
 		inRig(t, tt.name, func(t *testing.T, r *rig) {
 			r.api.errs = map[string]error{tt.route: tt.err}
-			for range tt.failures {
-				r.queries.spend(tt.route, baseQPS)
-				r.queries.noteResult(tt.route, rejectedQuery{}, 0)
-			}
+			r.failQueries(tt.failures, 0)
 			r.sentAgo(tt.route, NextPoll(0), rigMessage())
 			p := newPoller(r.Outcomes)
 			for range 2 {

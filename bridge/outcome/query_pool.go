@@ -12,7 +12,7 @@ import (
 
 const (
 	findParallel = 8  // maximum number of a resolver's jobs that ask, not counting the slow ones
-	maxSlow      = 24 // maximum number of its slow jobs that have given up their place
+	maxSlow      = 24 // further room in its pool, for slow jobs that have given up their place
 	jobsPerPlace = 8  // limits all jobs of a pool, including those that wait for their commit
 
 	// gatherFor is how long the resend of a batch's member waits for the others, so that they can share a call again.
@@ -21,10 +21,12 @@ const (
 
 // A queryJob asks the provider, and adds the results to its findings.
 type queryJob struct {
-	subjects []any  // its messages (store.Number), or its refused batch (store.AttemptID)
-	route    string // the route that it asks
-	parallel bool   // whether it makes many queries at once
-	ask      func(context.Context, *findings) error
+	subjects []any // its messages (store.Number), or its refused batch (store.AttemptID)
+	// places is a semaphore that limits similar jobs. A job frees its place after slowQuery, unless
+	// keepsPlace is set and reports true.
+	places     chan struct{}
+	keepsPlace func() bool
+	ask        func(context.Context, *findings) error
 }
 
 // isStale reports whether a message has changed since it was read. A job checks that first, because a
@@ -41,13 +43,12 @@ func (o *Outcomes) isStale(it *store.DueItem) (bool, error) {
 }
 
 // A queryPool runs a bounded number of queryJobs, and commits the findings of each without waiting for
-// the others. A job gives up its place after slowQuery, unless it makes many queries at once, or all
-// queries of its route hang. More queries would then only add to the load.
+// the others.
 type queryPool struct {
 	outcomes *Outcomes
 	running  sync.WaitGroup
 	// These channels are semaphores.
-	jobs, places, slow, committing chan struct{}
+	jobs, queries, committing chan struct{}
 
 	mu   sync.Mutex
 	next *sharedCommit // guarded by mu
@@ -64,12 +65,11 @@ func newSharedCommit() *sharedCommit {
 	return &sharedCommit{owner: make(chan struct{}, 1), done: make(chan struct{})}
 }
 
-// newQueryPool returns a pool in which at most places + slow jobs ask at once.
-func newQueryPool(o *Outcomes, places, slow int) *queryPool {
+// newQueryPool returns a pool with limits on all its jobs, and on those that ask, including the slow ones.
+func newQueryPool(o *Outcomes, jobs, queries int) *queryPool {
 	return &queryPool{
 		outcomes: o, next: newSharedCommit(),
-		jobs: make(chan struct{}, places*jobsPerPlace), places: make(chan struct{}, places),
-		slow: make(chan struct{}, slow), committing: make(chan struct{}, 1),
+		jobs: make(chan struct{}, jobs), queries: make(chan struct{}, queries), committing: make(chan struct{}, 1),
 	}
 }
 
@@ -81,10 +81,12 @@ func (p *queryPool) start(ctx context.Context, job queryJob) {
 		return
 	}
 	p.jobs <- struct{}{}
-	p.places <- struct{}{}
+	job.places <- struct{}{}
+	p.queries <- struct{}{}
 	// The subject is claimed only now, so that another pool can take it during the wait.
 	if _, busy := asking.LoadOrStore(job.subjects[0], true); busy {
-		<-p.places
+		<-p.queries
+		<-job.places
 		<-p.jobs
 		return
 	}
@@ -109,30 +111,17 @@ func (p *queryPool) start(ctx context.Context, job queryJob) {
 
 // ask runs the job's queries, and frees its place.
 func (p *queryPool) ask(ctx context.Context, job queryJob, f *findings) error {
-	held := make(chan chan struct{}, 1) // the semaphore that a slow job holds
-	timer := time.AfterFunc(slowQuery, func() { held <- p.stepAside(job) })
+	freePlace := sync.OnceFunc(func() { <-job.places })
+	timer := time.AfterFunc(slowQuery, func() {
+		if job.keepsPlace == nil || !job.keepsPlace() {
+			freePlace()
+		}
+	})
 	err := job.ask(ctx, f)
-	if timer.Stop() {
-		held <- p.places
-	}
-	semaphore := <-held
-	<-semaphore
+	timer.Stop()
+	freePlace()
+	<-p.queries
 	return err
-}
-
-// stepAside gives the place of a slow job to the next one, if it may. It returns the semaphore that
-// the job holds afterwards.
-func (p *queryPool) stepAside(job queryJob) chan struct{} {
-	if job.parallel || p.outcomes.queries.hangs(job.route) {
-		return p.places
-	}
-	select {
-	case p.slow <- struct{}{}:
-		<-p.places
-		return p.slow
-	default:
-		return p.places
-	}
 }
 
 // commit returns after the commit of f. The jobs that end during a commit share the next one.

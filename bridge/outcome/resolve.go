@@ -30,8 +30,17 @@ type resolver struct {
 
 	// An urgent resolver takes only urgent messages, so that they never wait for the others. It does not
 	// read a long list again and again. Any message that it misses is left to the other resolver.
+	places chan struct{} // see queryJob
 	urgent bool
 	from   store.DueCursor // where its next pass begins
+}
+
+func newResolver(o *Outcomes, batches *refusedBatches) *resolver {
+	return &resolver{
+		outcomes: o, batches: batches,
+		pool:   newQueryPool(o, findParallel*jobsPerPlace, findParallel+maxSlow),
+		places: make(chan struct{}, findParallel),
+	}
 }
 
 // resolve runs a resolver for all messages, and one for the urgent ones.
@@ -39,8 +48,9 @@ func (o *Outcomes) resolve(ctx context.Context) error {
 	changed, stop := o.node.Store.Watch(store.WatchResolve)
 	defer stop()
 	batches := newRefusedBatches()
-	all := resolver{outcomes: o, pool: newQueryPool(o, findParallel, maxSlow), batches: batches}
-	urgent := resolver{outcomes: o, pool: newQueryPool(o, findParallel, maxSlow), batches: batches, urgent: true}
+	all := newResolver(o, batches)
+	urgent := newResolver(o, batches)
+	urgent.urgent = true
 	var g errgroup.Group
 	g.Go(func() error { return all.run(ctx, changed) })
 	g.Go(func() error { return urgent.run(ctx, nil) })
@@ -86,10 +96,12 @@ func isUrgent(pol *policy.Policy, m *store.Message) bool { return m.Urgent || po
 func (r *resolver) start(ctx context.Context, it *store.DueItem, b *refusedBatch) {
 	o := r.outcomes
 	a, _ := o.node.Store.Attempt(it.Status.Attempt) // The job reads it again, and reports an error.
-	job := queryJob{subjects: []any{it.Number}, route: a.Route}
+	job := queryJob{subjects: []any{it.Number}, places: r.places}
 	if b != nil {
-		job.subjects, job.parallel = []any{b.attempt.ID}, true
+		job.subjects = []any{b.attempt.ID}
 	}
+	// If the job makes many queries at once, or all queries of its route hang, more would only add to the load.
+	job.keepsPlace = func() bool { return b != nil || o.queries.hangs(a.Route) }
 	job.ask = func(ctx context.Context, f *findings) error {
 		stale, err := o.isStale(it)
 		pol, ok := o.policy.LoadLatest()
