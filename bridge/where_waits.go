@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"smppbridge/bridge/dispatch"
-	"smppbridge/bridge/internal/fault"
 	"smppbridge/bridge/internal/pauseall"
 	"smppbridge/bridge/outcome"
 	"smppbridge/bridge/policy"
@@ -199,20 +198,15 @@ func (x *waitExplainer) policyWaits(m *store.Message, st *store.Status, at time.
 		}
 		reasons := routeWaits(r, m, pauses, leader)
 		// One working route is enough. Problems of the other routes then do not delay the
-		// message, unless the working route is a backup that may have rejected it.
-		mayHaveRejected := waitsAfterRejection(st) && isBackup(r, choice)
+		// message, unless the working route is a backup that may have rejected it. The status has
+		// only the latest attempt's err, which can be the primary route's.
+		mayHaveRejected := st.State == store.StateRetry && isBackup(r, choice)
 		if len(reasons) == 0 && choice.Includes(r.Name) && !mayHaveRejected {
 			return list
 		}
 		blocked = append(blocked, reasons...)
 	}
 	return append(list, blocked...)
-}
-
-// waitsAfterRejection reports whether a route has rejected the message, which now waits for another.
-func waitsAfterRejection(st *store.Status) bool {
-	const errTestMode = "058"
-	return st.State == store.StateRetry && (fault.MayConcernRoute(st.Err) || st.Err == errTestMode)
 }
 
 // isBackup reports whether a message may prefer another of its routes to r.

@@ -3,6 +3,7 @@ package bridgetest
 import (
 	"cmp"
 	"errors"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -100,6 +101,38 @@ func TestWhereNamesThePrimaryRouteAfterABackupRejects(t *testing.T) {
 			r.wantWaits(code, "circuit_open a1 unreachable")
 		})
 	}
+}
+
+// During arrears, each message also tries the primary route, whose err replaces the backup's.
+func TestWhereNamesArrearsAfterABackupRejects(t *testing.T) {
+	inWays(t, func(t *testing.T, r *rig) {
+		const arrears = "isv.AMOUNT_NOT_ENOUGH"
+		r.api.mu.Lock()
+		r.api.send = func(c provider.Call) provider.Answer {
+			if c.Route == "b1" {
+				return provider.Answer{Kind: store.OutcomeRejected, Ending: store.EndRejected, Err: "032", Whole: true}
+			}
+			return provider.Answer{Kind: store.OutcomeRetry, Account: true, Code: arrears, Err: "045", Whole: true}
+		}
+		r.api.mu.Unlock()
+		r.Resume()
+		codes := r.bind("any", smpp.Transmitter).submits("码1234", 12)
+		pass(30 * time.Second)
+		namesArrears := func(w bridge.Wait) bool { return w.Route == "a1" && w.Code == arrears }
+		for _, n := range codes {
+			w, err := r.Where(t.Context(), n.String())
+			if err != nil || w.Waits == nil || !slices.ContainsFunc(*w.Waits, namesArrears) {
+				t.Errorf("message %s: Waits = %v (%v), want the arrears of a1", n, w.Waits, err)
+			}
+		}
+	})
+}
+
+func TestWhereOmitsThePrimaryRouteWhileTheBackupIsUntried(t *testing.T) {
+	inWays(t, func(t *testing.T, r *rig) {
+		r.halt(policy.PauseRoute, "a1", policy.PauseHold)
+		r.wantWaits(r.bind("any", smpp.Transmitter).accepted("码1234"), "sending_paused")
+	})
 }
 
 // An ordinary retry can have the same err as a rejection.
