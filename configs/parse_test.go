@@ -159,8 +159,9 @@ func TestQueryQPSDependsOnTheKind(t *testing.T) {
 	for settings, want := range map[string]int{
 		"kind: dysmsapi":                            200,
 		"query_qps: 20":                             20,
-		"kind: aliyun-intl":                         20,
-		"query_qps: 200, kind: aliyun-intl":         200,
+		"kind: aliyun-intl":                         200,
+		"query_qps: 20, kind: aliyun-intl":          20,
+		"query_qps: 200, kind: smpp, endpoint: a:1": 200,
 		"kind: smpp, endpoint: 'smsc.example:2775'": 20,
 	} {
 		for _, parse := range []func(string, []byte) (*Policy, error){ParsePolicy, ParseStoredPolicy} {

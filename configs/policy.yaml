@@ -419,11 +419,12 @@ routes:
     # name of an entry under "credentials" in the node configuration; default "default"
     credentials: default
     # maximum API calls per second in the whole cluster; default 1000
+    # (On a route of kind smpp, always set it to the TPS in your contract with the SMSC.)
     qps: 1000
     # maximum number of concurrent calls; default 64
     workers: 64
     # maximum status queries per second for messages without a delivery report; default 200
-    # (If omitted, a route of another kind than dysmsapi uses 20. For the times of these queries, see "Polling" in
+    # (If omitted, a route of kind tencent or smpp uses 20. For the times of these queries, see "Polling" in
     # start.md.)
     query_qps: 200
     # timeout of one call; default 5s
@@ -503,7 +504,7 @@ routes:
 
   # An upstream SMSC, such as a carrier's, used only while the other routes are down. It receives the message text
   # unchanged. It cannot be queried, so uncertain messages are reported as unknown and are never resent. Its credentials
-  # need "source: smpp".
+  # need "source: smpp". Set qps to the TPS in your contract.
   # - name: operator
   #   kind: smpp
   #   endpoint: smsc.example.net:3550

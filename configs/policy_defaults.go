@@ -199,9 +199,9 @@ func (r *Route) setDefaults() {
 }
 
 // defaultQueryQPS returns the default of query_qps. Dysmsapi allows an account 5,000 queries a
-// second, while Tencent Cloud allows 20.
+// second, the international site 300, and Tencent Cloud 20.
 func (r *Route) defaultQueryQPS() int {
-	if r.Kind == KindDysmsapi {
+	if r.Kind == KindDysmsapi || r.Kind == KindAliyunIntl {
 		return 200
 	}
 	return 20
