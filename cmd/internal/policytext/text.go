@@ -5,6 +5,7 @@ package policytext
 import (
 	"bytes"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -66,6 +67,22 @@ func Parse(doc []byte) *configs.Policy {
 		return new(configs.Policy)
 	}
 	return p
+}
+
+// RoutesWithoutQPS returns the names of the SMPP routes that do not set qps, whose default is far above
+// the limit of most SMSCs. It needs p's document, because p has the defaults filled in.
+func RoutesWithoutQPS(p *configs.Policy, doc []byte) (names []string) {
+	for _, r := range p.Routes {
+		if r.Kind == configs.KindSMPP {
+			names = append(names, r.Name)
+		}
+	}
+	if len(names) == 0 {
+		return nil // A large document is slow to parse.
+	}
+	root := Root(Text(doc))
+	setsQPS := func(name string) bool { return len(Values(root, "routes", name, "qps")) > 0 }
+	return slices.DeleteFunc(names, setsQPS)
 }
 
 // HashPassword hashes the password of a user or an account. It uses the argon2id parameters that

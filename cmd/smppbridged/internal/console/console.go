@@ -41,6 +41,8 @@ type Config struct {
 	Now     func() time.Time
 	// Currency returns the currency of the policy in use. It may be nil.
 	Currency func() string
+	// RoutesWithoutQPS returns the SMPP routes that do not set qps. It may be nil.
+	RoutesWithoutQPS func() []string
 }
 
 // A Console serves the web interface of one node.

@@ -40,12 +40,15 @@ type routesView struct {
 	Search   string // text that the listed route names must contain
 	Long     bool   // the list needs a search field
 	More     int    // number of omitted routes
+
+	NeedQPS []string // the throttled SMPP routes that do not set qps
 }
 
 func routesPage(r *request) error {
 	list := r.problems()
 	view := routesView{Table: r.routeTable(list), Search: r.FormValue("name")}
 	view.Verdict, view.Problems = r.judge(list.under("/routes"), view.Table.answer(r))
+	view.NeedQPS = r.routesThatNeedQPS(view.Table.Rows, list)
 	view.Long = view.Table.Total > shortList
 	rows := slices.DeleteFunc(view.Table.Rows, func(x routeRow) bool { return !r.wantsName(x.Name) })
 	view.More = max(len(rows)-maxShownRoutes, 0)
@@ -54,6 +57,24 @@ func routesPage(r *request) error {
 		view.Table.Rows[i].Pause = new(r.routePanel(row))
 	}
 	return r.render(page{Template: "routes.html", Title: r.t("nav.routes"), Refresh: statusInterval, View: view})
+}
+
+// routesThatNeedQPS returns the throttled SMPP routes that do not set qps. A rate recovers within
+// seconds, so the problem also counts as throttling.
+func (r *request) routesThatNeedQPS(rows []routeRow, list problemList) []string {
+	isThrottling := func(p problemRow) bool { return p.Alert.Name == "ApiThrottles" }
+	throttled := map[string]bool{}
+	for _, row := range rows {
+		slowed := row.Rate < float64(row.QPS)
+		if slowed || slices.ContainsFunc(list.about(adminapi.KindRoute, row.Name).Rows, isThrottling) {
+			throttled[row.Name] = true
+		}
+	}
+	withoutQPS := r.console.cfg.RoutesWithoutQPS
+	if len(throttled) == 0 || withoutQPS == nil {
+		return nil
+	}
+	return slices.DeleteFunc(withoutQPS(), func(name string) bool { return !throttled[name] })
 }
 
 // answer returns the verdict for the time without a problem.

@@ -38,6 +38,8 @@ type site struct {
 	answers  map[string]string // replace those of a healthy node, by path
 	user     access.Caller     // default: an operator
 	language string            // default: English
+
+	withoutQPS []string // see Config.RoutesWithoutQPS
 }
 
 // open returns the HTML of Overview, of the list of accounts, of the account's page, or of one of otherPages.
@@ -58,6 +60,7 @@ func (s site) open(t *testing.T, path string) string {
 	}
 	r, out := requestWith(t, "", answers, http.StatusServiceUnavailable)
 	r.Method, r.URL.Path = http.MethodGet, path
+	r.console.cfg.RoutesWithoutQPS = func() []string { return s.withoutQPS }
 	r.words = wording.ForConsole()[cmp.Or(s.language, wording.English)]
 	if r.caller = s.user; s.user.Role == adminapi.None {
 		r.caller = operator

@@ -13,6 +13,7 @@ import (
 	"smppbridge/bridge/httpapi"
 	"smppbridge/cmd/internal/buildinfo"
 	"smppbridge/cmd/internal/nodefiles"
+	"smppbridge/cmd/internal/policytext"
 	"smppbridge/cmd/smppbridged/internal/access"
 	"smppbridge/cmd/smppbridged/internal/admin"
 	"smppbridge/cmd/smppbridged/internal/console"
@@ -40,7 +41,8 @@ func (n *Node) startAdmin(context.Context) error {
 	pages, err := console.New(console.Config{
 		API: access.Authorize(mux, mux), Guard: a.guard, OIDC: cfg.OIDC.Issuer != "", Texts: n.opts.Journal.Texts,
 		Node: n.opts.NodeID, Version: buildinfo.Version(), Log: n.log, Now: time.Now,
-		Currency: func() string { return a.api.Policy().Currency },
+		Currency:         func() string { return a.api.Policy().Currency },
+		RoutesWithoutQPS: func() []string { return policytext.RoutesWithoutQPS(a.api.Policy(), n.Store.Policy().Doc) },
 	})
 	if err != nil {
 		return err

@@ -50,13 +50,18 @@ func startScripted(t *testing.T, kind string) *scriptedProvider {
 		t.Cleanup(func() { server.Close() })
 		return p
 	}
+	serveConnections(t, ln, p.serveSMPP)
+	return p
+}
+
+// serveConnections accepts connections until the test ends.
+func serveConnections(t *testing.T, ln net.Listener, serve func(net.Conn)) {
 	go func() {
 		for conn, err := ln.Accept(); err == nil; conn, err = ln.Accept() {
-			go p.serveSMPP(conn)
+			go serve(conn)
 		}
 	}()
 	t.Cleanup(func() { ln.Close() })
-	return p
 }
 
 func (p *scriptedProvider) failAfter(spared int, failure providerError) {

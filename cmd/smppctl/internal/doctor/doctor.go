@@ -104,6 +104,8 @@ type doctor struct {
 	document []byte            // the valid content of the policy file, or nil
 	policy   *configs.Policy   // the policy in force, or else the file's; nil if both are unknown
 	sources  map[string]string // see adminapi.Status.ReportSources
+
+	policySource []byte // the document from which policy was parsed
 }
 
 // Run runs all checks. It stops early only if the configuration is invalid.
@@ -119,6 +121,7 @@ func Run(ctx context.Context, o Options) []Finding {
 		endpoints = d.running.Endpoints
 	}
 	d.comparePolicy(ctx)
+	d.checkRouteRates()
 	d.checkPrices(ctx)
 	d.checkReports()
 	d.checkPorts()

@@ -99,6 +99,7 @@ func (d *doctor) checkPolicy() []adminapi.Endpoint {
 	}
 	d.ok("policy", d.sprintf("%s is valid", file))
 	d.policy, d.document = p, content
+	d.policySource = content
 	for _, w := range d.words().ExplainEach(p.WarningErrors()) {
 		d.add(Warn, "policy", w, d.changeAdvice())
 	}

@@ -30,7 +30,8 @@ func (d *doctor) comparePolicy(ctx context.Context) {
 	inForce, err := adminapi.GetPolicy.Call(ctx, d.adminClient(), adminapi.Empty{}, nil)
 	file, version := d.cfg.Policy.File, inForce.Version
 	if err == nil {
-		d.policy = policytext.Parse([]byte(inForce.Document))
+		d.policySource = []byte(inForce.Document)
+		d.policy = policytext.Parse(d.policySource)
 	}
 	switch {
 	case d.document == nil:
@@ -62,6 +63,16 @@ func (d *doctor) changeAdvice() string {
 		return d.sprintf("Change this key in %s, unless the setting is intended.", d.cfg.Policy.File)
 	}
 	return d.text("doctor.change_in_force")
+}
+
+// checkRouteRates points out the SMPP routes that do not know their SMSC's limit.
+func (d *doctor) checkRouteRates() {
+	if d.policy == nil {
+		return
+	}
+	for _, name := range policytext.RoutesWithoutQPS(d.policy, d.policySource) {
+		d.add(Warn, "policy", d.text("doctor.no_qps", name), d.text("routes.set_qps"))
+	}
 }
 
 // checkReports says how the delivery reports of Alibaba Cloud's routes arrive.
