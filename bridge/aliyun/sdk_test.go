@@ -3,6 +3,8 @@ package aliyun
 import (
 	"context"
 	"fmt"
+	"io"
+	"net/http"
 	"net/url"
 	"reflect"
 	"strings"
@@ -15,6 +17,7 @@ import (
 	util "github.com/alibabacloud-go/tea-utils/v2/service"
 	"github.com/aliyun/credentials-go/credentials"
 
+	"smppbridge/bridge/aliyun/acs"
 	"smppbridge/bridge/provider"
 )
 
@@ -210,4 +213,40 @@ func TestSDKRouteSendsNothingUnsigned(t *testing.T) {
 	if got.code != codeNoCredentials || len(requests) != 0 {
 		t.Errorf("code = %q after %d requests, want %q and no request", got.code, len(requests), codeNoCredentials)
 	}
+}
+
+// Nothing recovers from a panic of the SDK, and a request that it refuses counts against the
+// route. So it must accept every text and key, and leave the parameters unchanged.
+func FuzzSDKKeepsParameters(f *testing.F) {
+	for _, text := range []string{"", "null", "007", "1e999", `\ud800`, "%s\u2028\xed\xa0\x80", specialText, strings.Repeat("长😀\\", 10_000)} {
+		f.Add(text, text)
+	}
+	r := newClient(f, nil, plainRoute(f, "127.0.0.1:1")).route("main") // The test sends nothing.
+	// The SDK would fail if it parsed this.
+	f.Setenv("HTTP_PROXY", "%zz")
+	f.Fuzz(func(t *testing.T, text, key string) {
+		keys := keysOf("id"+key, "secret"+key, key)
+		for _, q := range []request{
+			{action: sendAction, query: acs.Params{"SignName": text, "TemplateParam": text}},
+			{action: batchAction, query: acs.Params{"OutId": text}, form: acs.Params{"TemplateParamJson": text}},
+			{action: queryAction, query: acs.Params{"BizId": text, "PageSize": "50"}},
+			{action: "GetSmsSign", query: acs.Params{"SignName": text}},
+		} {
+			signed := r.signWithSDK(keys, q)
+			if signed == nil {
+				t.Fatalf("%s: the SDK made no request", q.action)
+			}
+			if got, want := urlAndBody(signed), urlAndBody(r.sign(keys, q)); got != want {
+				t.Errorf("%s: request = %.300q, want %.300q", q.action, got, want)
+			}
+		}
+	})
+}
+
+func urlAndBody(req *http.Request) string {
+	var body []byte
+	if req.Body != nil {
+		body, _ = io.ReadAll(req.Body) // The body is in memory.
+	}
+	return req.URL.String() + "\n" + string(body)
 }
