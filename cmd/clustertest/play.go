@@ -111,7 +111,7 @@ func (p *player) scene(ctx context.Context, s scene) error {
 		}
 	}
 	row.close(p.late())
-	if s.moves || s.hostile || s.upgrade {
+	if s.moves || s.hostile {
 		p.drop(ctx)
 	}
 	return nil

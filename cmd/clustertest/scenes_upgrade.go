@@ -5,6 +5,8 @@ package main
 import (
 	"context"
 	"fmt"
+	"os"
+	"path/filepath"
 	"slices"
 	"time"
 
@@ -14,7 +16,7 @@ import (
 
 // rollingUpgrade replaces a release with the daemon under test, node by node. During
 // the upgrade, old and new nodes take turns as leader. At the end, the cluster version must
-// increase.
+// increase, and the routes switch to the SDK.
 func rollingUpgrade(ctx context.Context, r *round) error {
 	c := r.cluster
 	c.bin = c.lab.bin
@@ -34,8 +36,24 @@ func rollingUpgrade(ctx context.Context, r *round) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, defaultTimeout)
 	defer cancel()
+	if err := awaitNewVersion(ctx, last); err != nil {
+		return err
+	}
+	return switchToSDK(ctx, c, last)
+}
+
+// switchToSDK applies the usual policy through n, so that later scenes can use the upgraded cluster.
+func switchToSDK(ctx context.Context, c *cluster, n *node) error {
+	file := filepath.Join(c.dir, "policy.yaml")
+	if err := os.WriteFile(file, []byte(c.lab.api.policy(policyText)), 0o600); err != nil {
+		return err
+	}
+	return until(ctx, func() error { return n.smppctl(ctx, "policy", "apply", file, "--yes") })
+}
+
+func awaitNewVersion(ctx context.Context, n *node) error {
 	return until(ctx, func() error {
-		s, err := last.clusterStatus(ctx)
+		s, err := n.clusterStatus(ctx)
 		if err == nil && s.Version != s.Supported {
 			return fmt.Errorf("the cluster version is %d, want %d", s.Version, s.Supported)
 		}
