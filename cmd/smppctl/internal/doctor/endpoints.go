@@ -6,6 +6,7 @@ import (
 	"errors"
 	"net"
 	"net/url"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -195,6 +196,13 @@ func (p *probe) defaultPort(scheme string) string {
 	return "443"
 }
 
+// usesSDK reports whether the probed route is known to have "client: sdk".
+func (p *probe) usesSDK() bool {
+	return p.policy != nil && slices.ContainsFunc(p.policy.Routes, func(r configs.Route) bool {
+		return p.Name == "route "+r.Name && r.Client == configs.ClientSDK
+	})
+}
+
 func (p *probe) checkAPI(ctx context.Context) {
 	keys := p.keys
 	if keys == nil {
@@ -206,7 +214,7 @@ func (p *probe) checkAPI(ctx context.Context) {
 	var apiTime time.Time
 	client, err := aliyun.New(aliyun.Config{
 		Corrected: func() time.Time { return apiTime },
-		Routes:    []aliyun.Route{{Name: p.Name, Endpoint: p.Addr, Plain: p.Plain, Credentials: keys, Workers: 1, Timeout: p.Timeout}},
+		Routes:    []aliyun.Route{{Name: p.Name, Endpoint: p.Addr, Plain: p.Plain, Credentials: keys, Workers: 1, Timeout: p.Timeout, SDK: p.usesSDK()}},
 	})
 	if err != nil {
 		p.add(Fail, "endpoint", err.Error(), p.sprintf("Check the route, and the environment variable HTTPS_PROXY."))
