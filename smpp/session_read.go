@@ -93,6 +93,7 @@ func (s *Session) readFailed(h *Header, err error) {
 	// length before the bind suggests another protocol, such as TLS or HTTP, and gets no
 	// response.
 	if h.Length < notSMPP || !s.isOpen() {
+		s.reportRefused(h, nil, &StatusError{Status: StatusInvCmdLen, Err: err})
 		s.respond(GenericNackID, StatusInvCmdLen, h.Sequence)
 	} else {
 		s.srv.unlisted.warn(s.log, s.conn, binary.BigEndian.AppendUint32(nil, h.Length))

@@ -97,12 +97,17 @@ func (s *Session) refuse(st Status, h *Header, body []byte) {
 // refuseRequest refuses a request without calling the backend, and reports the request to
 // Config.Refused.
 func (s *Session) refuseRequest(h *Header, body []byte, err error) {
+	s.reportRefused(h, body, err)
+	s.Respond(Request{h.ID, h.Sequence}, StatusOf(err, StatusSysErr), "", 0)
+}
+
+// reportRefused passes each destination of a submit to Config.Refused. It ignores other PDUs.
+func (s *Session) reportRefused(h *Header, body []byte, err error) {
 	if report := s.srv.cfg.Refused; report != nil {
 		for _, to := range destinationsOf(h.ID, body) {
 			report(s, to, err)
 		}
 	}
-	s.Respond(Request{h.ID, h.Sequence}, StatusOf(err, StatusSysErr), "", 0)
 }
 
 // destinationsOf returns the destinations of a submit_sm, data_sm or submit_multi, and nil for

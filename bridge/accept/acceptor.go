@@ -50,6 +50,8 @@ type Acceptor struct {
 
 	onRefusal  func(refusal.Submit)
 	unreported unreported
+
+	unboundLogged atomic.Int64 // the minute of the last line of logUnbound
 }
 
 // NewAcceptor returns an Acceptor. The caller must start Run before the first submit.

@@ -41,16 +41,26 @@ func (a *Acceptor) refuse(sub *submission, err error) {
 }
 
 // SessionRefused records a submit that package smpp has refused; see [smpp.Config.Refused]. It
-// ignores submits from unbound sessions, because these sessions have no account.
+// only logs submits from unbound sessions, because these sessions have no account.
 func (a *Acceptor) SessionRefused(s *smpp.Session, to smpp.Destination, err error) {
 	sess, ok := a.sessions.Find(s.ID())
 	if !ok {
+		a.logUnbound(s)
 		return
 	}
 	if smpp.StatusOf(err, smpp.StatusSysErr) == refusal.Draining.Status {
 		err = refusal.Draining.Because(errDraining)
 	}
 	a.recordRefusal(clientOf(sess), streak.Message{Phone: a.phoneOf(sess.Account, to.TON, to.Addr)}, err)
+}
+
+// logUnbound writes at most one line a minute, because anyone can open a connection.
+func (a *Acceptor) logUnbound(s *smpp.Session) {
+	minute := a.node.Now().Unix() / 60
+	last := a.unboundLogged.Swap(minute)
+	if last != minute {
+		a.node.Log.Info("submit without a bind refused", "remote", s.RemoteAddr().String())
+	}
 }
 
 // A Client is the sender of a submit.

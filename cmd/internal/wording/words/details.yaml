@@ -118,6 +118,7 @@ detail.binds: ["account has reached its bind limit", "账号的绑定数已达�
 detail.key: ["no valid key of the account matches webhook-signature", "webhook-signature 与账号的有效密钥均不匹配"]
 detail.timestamp: ["want Unix seconds within 5 minutes of the node's clock", "应为 Unix 秒数，且与节点时钟相差不超过 5 分钟"]
 detail.dialect: ["the account's key dialects does not list {1}", "账号的 dialects 中没有 {1}"]
+detail.pdu_length: ["command_length out of range", "PDU 长度超出允许范围"]
 detail.body_large: ["the body is larger than 64 KiB", "请求体超过 64 KiB"]
 detail.body_large_hint: ["set max_alerts to 1 in Alertmanager", "请在 Alertmanager 中把 max_alerts 设为 1"]
 detail.body_incomplete: ["the body is incomplete", "请求体不完整"]

@@ -23,12 +23,7 @@ func (c *conn) Read(p []byte) (int, error) {
 		h, body, err := cmpp.Read(c.in)
 		switch {
 		case errors.Is(err, cmpp.ErrFrame):
-			// The server closes the session after a length of 0. A huge length is passed on,
-			// because it shows the server a PROXY header or another protocol.
-			c.pdu = append(c.pdu[:0], 0, 0, 0, 0)
-			if length, _ := c.in.Peek(4); length[0] != 0 {
-				copy(c.pdu, length)
-			}
+			c.pdu = c.badFrame()
 		case err != nil:
 			return 0, err
 		default:
@@ -41,6 +36,22 @@ func (c *conn) Read(p []byte) (int, error) {
 	n := copy(p, c.unread)
 	c.unread = c.unread[n:]
 	return n, nil
+}
+
+// badFrame translates the start of a PDU whose length is out of range. The result is out of range in
+// SMPP too, so the server closes the session.
+func (c *conn) badFrame() []byte {
+	start, _ := c.in.Peek(c.in.Buffered()) // It has at least the length.
+	isSubmit := len(start) >= 8 && cmpp.Command(binary.BigEndian.Uint32(start[4:])) == cmpp.SubmitID
+	switch {
+	case start[0] != 0: // A huge length shows the server a PROXY header or another protocol.
+		return slices.Clone(start[:4])
+	case isSubmit: // The server records a refusal.
+		header := smpp.AppendHeader(nil, smpp.SubmitSMID, smpp.StatusOK, 0)
+		binary.BigEndian.PutUint32(header, smpp.MaxPDU+1)
+		return header
+	}
+	return make([]byte, 4)
 }
 
 // toSMPP appends the translation of a PDU to b.
@@ -178,12 +189,16 @@ func (c *conn) decodeSubmit(s *cmpp.Submit, body []byte) (uint32, error) {
 	if err == nil && count >= 1 && count <= cmpp.MaxNumbers {
 		return 0, nil
 	}
+	var certain cmpp.Submit
+	if err == nil {
+		certain.Numbers = slices.Clone(s.Numbers)
+	}
 	other := cmpp.V2 + cmpp.V3 - c.version
 	if cmpp.Decode(body, other, s) == nil && len(s.Numbers) > 0 {
 		const mismatch = "the client logged in with CMPP %s, but sends the SUBMIT of %s; set cmpp_version to %d"
 		return refuse(cmpp.ResultLength, smpp.StatusInvCmdLen, mismatch, c.version, other, byte(other>>4))
 	}
-	*s = cmpp.Submit{}
+	*s = certain
 	if err == nil || count == 0 {
 		return refuse(cmpp.ResultMalformed, smpp.StatusInvCmdLen, "the SUBMIT is cut short, or does not have 1 to 100 numbers")
 	}

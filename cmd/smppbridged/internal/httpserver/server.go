@@ -1,6 +1,6 @@
 // Package httpserver builds the servers of all HTTP listeners of a node. A server has timeouts and
 // metrics (server.go) and a limit on connections (connections.go). Its answers can be allowed to
-// take long (long_answer.go).
+// take long (long_answer.go), and it can log the requests that are not valid HTTP (unreadable.go).
 package httpserver
 
 import (

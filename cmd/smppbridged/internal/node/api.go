@@ -14,6 +14,7 @@ import (
 	"smppbridge/cmd/internal/nodefiles"
 	"smppbridge/cmd/manual"
 	"smppbridge/cmd/smppbridged/internal/drain"
+	"smppbridge/cmd/smppbridged/internal/httpserver"
 	"smppbridge/configs/certs"
 )
 
@@ -56,6 +57,7 @@ func (a *apiListener) start(context.Context) error {
 	}
 	handler := bridge.NewHTTPHandler(n.Bridge, cfg)
 	srv := n.newHTTPServer("api", manual.WithDevelopersPage(handler))
+	httpserver.LogUnreadable(srv, n.log)
 	a.clients = drain.WatchHTTP(srv)
 	if a.certificates != nil {
 		l = n.withClientTLS(l, a.certificates.Config(), refusal.OpHTTP)
