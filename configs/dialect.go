@@ -16,12 +16,14 @@ import (
 type Dialect struct {
 	Name    string        `yaml:"name"`    // unique name, which accounts list in "dialects"
 	Like    string        `yaml:"like"`    // built-in dialect that supplies all other settings: kannel, jasmin or alertmanager; empty = none
-	Path    string        `yaml:"path"`    // path of the URL, outside /api/ and /readyz; required unless "like" supplies it
+	Path    string        `yaml:"path"`    // path of the URL, other than /api/ and /readyz, and outside /api/sms/ and /api/manual/; required unless "like" supplies it
 	Account string        `yaml:"account"` // system_id for callers that send only an API key; empty = the request specifies the account
 	Fields  DialectFields `yaml:"fields"`  // the caller's field names
 	Empty   []string      `yaml:"empty"`   // a request that sets one of these fields is refused; other unknown fields are ignored
 	Charset string        `yaml:"charset"` // charset of requests and responses: utf8 or gbk; empty = utf8
 	Answer  DialectAnswer `yaml:"answer"`  // the response, with the variables ${id}, ${code}, ${message} and ${count}
+
+	URLEncoded bool `yaml:"urlencoded" since:"11"` // the caller urlencodes the text before it builds the request, so decode the text once more
 }
 
 // DialectFields holds a caller's names for the fields of a request.
@@ -73,8 +75,8 @@ func (c *policyCheck) checkDialects() {
 		case c.faulty[key+".like"]:
 		case !pathShape.MatchString(d.Path) || len(d.Path) > maxDialectPath:
 			c.addf(key+".path", "is missing or not a path; allowed: such as /sms.aspx, without a query and without %%")
-		case strings.HasPrefix(d.Path, "/api/") || d.Path == "/readyz":
-			c.addf(key+".path", "belongs to the HTTP API; allowed: a path outside /api/ and /readyz")
+		case isReservedPath(d.Path):
+			c.addf(key+".path", "belongs to the HTTP API; allowed: a path other than /api/ and /readyz, and outside /api/sms/ and /api/manual/")
 		default:
 			c.once(key+".path", d.Path, paths)
 		}
@@ -99,6 +101,11 @@ func (c *policyCheck) checkDialects() {
 			c.addf(key, "needs HTTP; add http to bind.types")
 		}
 	}
+}
+
+// isReservedPath reports whether a path belongs to the HTTP API or its manual.
+func isReservedPath(path string) bool {
+	return path == "/api/" || path == "/readyz" || strings.HasPrefix(path, "/api/sms/") || strings.HasPrefix(path, "/api/manual/")
 }
 
 func (c *policyCheck) checkAnswer(key string, a *DialectAnswer) {

@@ -2,6 +2,18 @@ package configs
 
 import "testing"
 
+func TestReservedDialectPaths(t *testing.T) {
+	for path, reserved := range map[string]bool{
+		"/api/": true, "/readyz": true, "/api/sms/": true, "/api/sms/x": true, "/api/manual/en": true,
+		"/api": false, "/api/send/": false, "/api/sms": false, "/api/sms.php": false, "/readyz/x": false,
+	} {
+		_, err := ParsePolicy("test", []byte("routes: [{name: main}]\ndialects: [{name: d, path: "+path+"}]"))
+		if (err != nil) != reserved {
+			t.Errorf("%s: error = %v, want one: %t", path, err, reserved)
+		}
+	}
+}
+
 func TestDialectWithoutRefNeedsDedupe(t *testing.T) {
 	p := &Policy{
 		Dialects: []Dialect{{Name: "plain"}, {Name: "ref", Fields: DialectFields{Ref: "serial"}}},

@@ -594,7 +594,7 @@ dialects:
   - name: his
     # built-in dialect that supplies all other settings: kannel, jasmin or alertmanager; empty = none
     like: ""
-    # path of the URL, outside /api/ and /readyz; required unless "like" supplies it
+    # path of the URL, other than /api/ and /readyz, and outside /api/sms/ and /api/manual/; required unless "like" supplies it
     path: /sms.aspx
     # system_id for callers that send only an API key; empty = the request specifies the account
     account: ""
@@ -624,6 +624,8 @@ dialects:
       refused: '{"returnstatus":"Fail","message":"${message}"}'
       # HTTP status, also for refusals; 0 = the statuses of the HTTP API
       status: 200
+    # the caller urlencodes the text before it builds the request, so decode the text once more
+    urlencoded: false
 
 # during a lockout after too many wrong passwords, refuse binds immediately; the correct
 # password then works only from addresses that have used it before

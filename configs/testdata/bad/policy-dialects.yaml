@@ -14,7 +14,7 @@
 dialects:
   - {name: a, like: smsbox}
   - {name: b, path: "/x?action=send", account: a, fields: {password: p, content: p}}
-  - {name: c, path: /api/send, charset: latin1, answer: {type: json, ok: "${phone}", status: 500}}
+  - {name: c, path: /api/sms/send, charset: latin1, answer: {type: json, ok: "${phone}", status: 500}}
   - {name: d, like: jasmin}
   - {name: d, path: /send}
 routes: [{name: main}]

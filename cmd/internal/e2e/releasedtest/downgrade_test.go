@@ -123,8 +123,9 @@ func TestGoBackNamesEveryNewKey(t *testing.T) {
 				continue
 			}
 			tags := fmt.Sprintf(`yaml:"%s" since:"%d"`, key[1], old.version+1)
-			if !strings.Contains(workingTree().file(t, "configs/policy.go"), tags) {
-				t.Errorf("configs/policy.go has no field with %s", tags)
+			source := workingTree().file(t, "configs/policy.go") + workingTree().file(t, "configs/dialect.go")
+			if !strings.Contains(source, tags) {
+				t.Errorf("package configs has no field with %s", tags)
 			}
 			if workingTree().version <= old.version {
 				t.Errorf("the new key %s needs a cluster version above %d, which is released", key[1], old.version)

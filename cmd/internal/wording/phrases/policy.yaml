@@ -155,7 +155,7 @@
 'another trial is running: wait for its end, or roll it back': '已有试用正在进行；请等待其结束，或先撤回'
 'api.insecure: passwords, texts and numbers cross the network unencrypted to %s; use it only on an isolated network': 'api.insecure：密码、短信内容和号码会以明文传输到 %s；请仅在隔离的网络中使用'
 'api.listen: requests from other machines are refused; set api.tls, api.proxy.from or api.insecure': 'api.listen：来自其他机器的请求会被拒绝；请设置 api.tls、api.proxy.from 或 api.insecure'
-'belongs to the HTTP API; allowed: a path outside /api/ and /readyz': '该路径已由 HTTP 接口使用，请选择 /api/ 和 /readyz 以外的路径'
+'belongs to the HTTP API; allowed: a path other than /api/ and /readyz, and outside /api/sms/ and /api/manual/': '该路径已由 HTTP 接口使用，不能是 /api/ 或 /readyz，也不能位于 /api/sms/ 或 /api/manual/ 之下'
 'callback.listen: no reports can be pushed to this node': 'callback.listen：状态报告无法推送到本节点'
 'callback.listen: reports and their secret cross the network in plain HTTP to %s: put a TLS proxy in front of it': 'callback.listen：状态报告及其密钥会通过明文 HTTP 传输到 %s；请在前面部署 TLS 代理'
 'cannot be read': '无法读取'

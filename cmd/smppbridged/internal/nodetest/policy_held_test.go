@@ -25,7 +25,7 @@ type newKey struct {
 }
 
 func newKeys(t reflect.Type, path policytext.Path) (keys []newKey) {
-	entries := map[string]string{"accounts": "test", "templates": "SMS_100000003", "vars": "content", "classes": "notice", "routes": "sim"}
+	entries := map[string]string{"accounts": "test", "templates": "SMS_100000003", "vars": "content", "classes": "notice", "routes": "sim", "dialects": "k"}
 	switch t.Kind() {
 	case reflect.Pointer:
 		return newKeys(t.Elem(), path)
@@ -46,6 +46,9 @@ func newKeys(t reflect.Type, path policytext.Path) (keys []newKey) {
 
 func (k newKey) addTo(t *testing.T, doc string) string {
 	t.Helper()
+	if len(k.path) > 1 && k.path[0] == "dialects" {
+		doc = "dialects:\n  - {name: k, like: kannel}\n" + doc
+	}
 	doc, err := policytext.Set(doc, k.path, k.value)
 	if err != nil {
 		t.Fatalf("set %v: %v", k.path, err)
