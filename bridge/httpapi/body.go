@@ -7,7 +7,6 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"smppbridge/bridge/accept"
 	"smppbridge/bridge/httpapi/internal/charset"
 	"smppbridge/bridge/httpapi/internal/field"
 	"smppbridge/smpp"
@@ -22,7 +21,8 @@ func badBody(problem string) *Error {
 
 const badCharacter = "is not UTF-8, or has a damaged character; for GBK or Big5, name the charset in Content-Type"
 
-// decodeBody reads a body strictly. Only the charset of contentType is used.
+// decodeBody reads a body strictly. Only the charset of contentType is used. With an error, the
+// fields still have the numbers, if these are readable.
 func decodeBody(body []byte, contentType string) (fields, *Error) {
 	body, marked := field.TrimBody(body)
 	if len(body) == 0 {
@@ -36,20 +36,20 @@ func decodeBody(body []byte, contentType string) (fields, *Error) {
 	var first *Error
 	err := field.ReadBody(body, declared, func(name string, v field.Value) {
 		switch {
-		case first != nil:
+		case first != nil && name != "phone":
 		case v.Format == field.JSON:
-			first = f.add(name, v)
+			first = cmp.Or(first, f.add(name, v))
 		case v.Format == field.Multipart && name == "":
 			first = badBody(field.ErrMultipart.Error())
 		default:
-			first = f.addFromForm(name, v, declared)
+			first = cmp.Or(first, f.addFromForm(name, v, declared))
 		}
 	})
 	switch {
 	case errors.Is(err, field.ErrCharset):
-		return nil, badBody(badCharacter)
+		return f, badBody(badCharacter)
 	case err != nil:
-		return nil, badBody(err.Error())
+		return f, badBody(err.Error())
 	}
 	return f, first
 }
@@ -70,7 +70,7 @@ func (f fields) addFromForm(name string, v field.Value, declared charset.Charset
 	}
 	switch {
 	case name == "phone":
-		v.Text = v.RestorePlus(accept.MaxDrafts)
+		v.Text = v.RestorePlus(field.MaxPhones)
 	case name == "send_at" && v.Format == field.URLEncoded:
 		if zone := len(v.Text) - len("+08:00"); zone > 0 && v.Text[zone] == ' ' {
 			v.Text = v.Text[:zone] + "+" + v.Text[zone+1:]

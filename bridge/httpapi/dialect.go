@@ -1,6 +1,7 @@
 package httpapi
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"net/http"
@@ -9,6 +10,7 @@ import (
 
 	"smppbridge/bridge/accept"
 	"smppbridge/bridge/httpapi/internal/dialect"
+	"smppbridge/bridge/httpapi/internal/field"
 	"smppbridge/bridge/internal/earlyrefusal"
 	"smppbridge/bridge/refusal"
 	"smppbridge/smpp"
@@ -28,7 +30,8 @@ func (h *handler) serveDialect(w http.ResponseWriter, r *http.Request) bool {
 	w.Header().Set("Cache-Control", "no-store")
 	if !slices.Contains(d.Methods, r.Method) {
 		list := strings.Join(d.Methods, ", ")
-		recordEarly(r, d.Read(r, nil, h.Now()).Account, "method", "this path allows only "+list)
+		body, _ := readBody(w, r) // Even its beginning may name the account.
+		recordMethod(r, d.Read(r, body, h.Now()).Account, list)
 		w.Header().Set("Allow", list)
 		w.WriteHeader(http.StatusMethodNotAllowed)
 		return true
@@ -46,22 +49,28 @@ func (h *handler) serveDialect(w http.ResponseWriter, r *http.Request) bool {
 func (h *handler) sendDialect(w http.ResponseWriter, r *http.Request, d *dialect.Dialect) (Sent, error) {
 	body, bad := readBody(w, r)
 	if bad != nil {
-		q := d.Read(r, withoutCutField(body), h.Now())
+		q := d.Read(r, field.WithoutCutField(body), h.Now())
 		detail := bad.Message
 		if bad.Code == smpp.StatusInvCmdLen && d.Like == "alertmanager" {
 			detail += "; set max_alerts to 1 in Alertmanager"
 		}
-		h.recordBadBody(withLogin(r, &q), bad.Code, detail)
+		phones := d.Read(r, field.WithCutField(body), h.Now()).Phones
+		h.recordBadBody(withLogin(r, &q), phones, bad.Code, detail)
 		return Sent{}, bad
 	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(r.Context()), answerTimeout)
 	defer cancel()
 	q := d.Read(r, body, h.Now())
-	if q.Password == "" && q.Fault != nil && q.Fault.Code == smpp.StatusInvOptParStream { // The login may be in the unreadable part.
-		if h.mayUse(q.Account, d) {
-			recordEarly(r, q.Account, "dialect", faultDetail(q.Fault).Error())
-		}
+	unreadable := q.Fault != nil && q.Fault.Code == smpp.StatusInvOptParStream
+	hasLogin := q.Account != "" && q.Password != ""
+	if unreadable && !hasLogin { // The login may be in the unreadable part, so it must not count as failed.
+		recordEarly(r, q.Account, "dialect", faultDetail(q.Fault).Error())
 		return Sent{}, &Error{Code: q.Fault.Code, Message: q.Fault.Message}
+	}
+	anonymous := q.Account == "" && q.Password == ""
+	hasFields := len(body) > 0 || r.URL.RawQuery != ""
+	if anonymous && hasFields && !mayAwaitChallenge(r, d, &q) {
+		recordEarly(r, "", "no_credentials", "the request has no login in the fields of the dialect "+d.Name)
 	}
 	c, err := h.Authenticate(withLogin(r, &q), body)
 	if err != nil {
@@ -73,21 +82,27 @@ func (h *handler) sendDialect(w http.ResponseWriter, r *http.Request, d *dialect
 	client := accept.Client{Account: c.Account, From: c.From, Traceparent: r.Header.Get("Traceparent")}
 	send := request{phones: q.Phones, draft: q.Draft}
 	send.identify(c, r)
-	content := q.Draft.Text + q.Draft.Params
+	content := cmp.Or(q.Draft.Text+q.Draft.Params, string(body))
 	switch {
 	case !h.mayUse(c.Account, d):
 		detail := errors.New("the account's key dialects does not list " + d.Name)
-		h.note(c, refusal.OpHTTP, "dialect", detail.Error())
-		earlyrefusal.Log(ctx, earlyrefusal.Refusal{Account: c.Account, From: c.From, Reason: "dialect", Detail: detail.Error()})
+		earlyrefusal.Record(ctx, earlyrefusal.Refusal{Account: c.Account, From: c.From, Reason: "dialect", Detail: detail.Error()})
 		return Sent{}, h.refuseMalformed(client, &send, errWrongLogin, malformed{detail, content})
 	case q.Fault != nil:
 		return Sent{}, h.refuseMalformed(client, &send, &Error{Code: q.Fault.Code, Message: q.Fault.Message}, malformed{faultDetail(q.Fault), content})
 	case q.Nothing:
 		return Sent{}, nil
 	case q.Callback:
-		h.note(c, refusal.OpIgnored, "dlr_url", "the client expects callbacks, but the bridge does not call a dlr-url")
+		h.noteIgnored(c, "dlr_url", "the client expects callbacks, but the bridge does not call a dlr-url")
 	}
 	return h.submit(ctx, client, &send, h.Acceptor.SubmitWhole)
+}
+
+// mayAwaitChallenge reports whether a request without a login can succeed when its caller repeats
+// it with Basic authentication, as many do only after a 401.
+func mayAwaitChallenge(r *http.Request, d *dialect.Dialect, q *dialect.Request) bool {
+	challenges := d.Status(http.StatusUnauthorized) == http.StatusUnauthorized
+	return challenges && len(q.Phones) > 0 && r.Header.Get("Authorization") == ""
 }
 
 // withLogin returns a copy of r that has the dialect's login as Basic authentication.
@@ -113,9 +128,9 @@ func faultDetail(f *dialect.Fault) error { return errors.New("field " + f.Messag
 // errWrongLogin equals the answer to a wrong password, so it does not confirm a guessed one.
 var errWrongLogin = &Error{Code: smpp.StatusInvPaswd, Message: "the account, password or signature is wrong"}
 
-// note tells the operator of something that the caller's answer does not show.
-func (h *handler) note(c Caller, operation, reason, detail string) {
+// noteIgnored tells the operator of something that the caller's answer does not show.
+func (h *handler) noteIgnored(c Caller, reason, detail string) {
 	if h.Tally != nil {
-		h.Tally.Add(refusal.Event{Account: c.Account, Operation: operation, Reason: reason, Detail: detail, From: c.From, At: h.Now()})
+		h.Tally.Add(refusal.Event{Account: c.Account, Operation: refusal.OpIgnored, Reason: reason, Detail: detail, From: c.From, At: h.Now()})
 	}
 }

@@ -9,7 +9,7 @@
 //	dialect.go   serves the send URLs of other gateways
 //	messages.go  answers GET and DELETE
 //	refs.go      does the same for a ref
-//	refusals.go  records the requests that are refused before their login
+//	refusals.go  records the requests that are refused before the acceptor
 //	answer.go    writes an answer with its HTTP status and headers
 //	openapi.go   embeds the OpenAPI document
 package httpapi

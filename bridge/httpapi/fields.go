@@ -31,11 +31,11 @@ func badField(name, problem string) *Error {
 }
 
 // decodeRequest parses a send request. It runs all checks that do not depend on the policy or
-// the clock.
+// the clock. With an error, q still has the readable numbers, so that each counts as refused.
 func decodeRequest(body []byte, contentType string) (q request, err *Error) {
 	f, err := decodeBody(body, contentType)
 	if err != nil {
-		return q, err
+		return q, cmp.Or(err, q.setPhones(f["phone"]))
 	}
 	err = cmp.Or(checkNames(f), q.setPhones(f["phone"]), q.setContent(f), q.setRef(f["ref"]), q.setSendAt(f["send_at"]), q.setTTL(f["ttl"]))
 	return q, err
@@ -62,7 +62,7 @@ func (q *request) setPhones(v field.Value) *Error {
 	var phones []string
 	switch {
 	case v.Kind == field.Text && v.Text != "":
-		phones = strings.SplitN(v.Phone(), ",", accept.MaxDrafts+1)
+		phones = strings.SplitN(v.Phone(), ",", field.MaxPhones+1)
 	case v.Kind == field.List:
 		for item := range v.Items {
 			phones = append(phones, item.Phone())
@@ -70,13 +70,14 @@ func (q *request) setPhones(v field.Value) *Error {
 	default:
 		return &Error{Code: smpp.StatusInvDstAdr, Message: "phone: a number or a list of numbers is required"}
 	}
-	if len(phones) == 0 || len(phones) > accept.MaxDrafts {
-		return &Error{Code: smpp.StatusInvNumDests, Message: "phone: a list must have 1 to 200 numbers"}
-	}
+	phones = phones[:min(len(phones), field.MaxPhones)]
 	for i := range phones {
 		phones[i] = strings.TrimSpace(phones[i])
 	}
 	q.phones, q.list = phones, v.Kind == field.List || len(phones) > 1
+	if len(phones) == 0 || len(phones) > accept.MaxDrafts {
+		return &Error{Code: smpp.StatusInvNumDests, Message: "phone: a list must have 1 to 200 numbers"}
+	}
 	return nil
 }
 

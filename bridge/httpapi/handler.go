@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"smppbridge/bridge/accept"
+	"smppbridge/bridge/httpapi/internal/field"
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/refusal"
 	"smppbridge/smpp"
@@ -91,7 +92,7 @@ func (h *handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 			h.serveReady(w)
 		}
 	case !h.serveDialect(w, r):
-		recordEarly(r, namedAccount(r), "path", "neither the API nor a dialect of the policy has the path")
+		recordPath(r)
 		WriteError(w, &Error{Code: smpp.StatusInvCmdID, Message: "no such path; GET /api/sms/openapi.json lists the paths"})
 	}
 }
@@ -103,7 +104,7 @@ func allow(w http.ResponseWriter, r *http.Request, methods ...string) bool {
 		return true
 	}
 	list := strings.Join(methods, ", ")
-	recordEarly(r, namedAccount(r), "method", "this path allows only "+list)
+	recordMethod(r, namedAccount(r), list)
 	w.Header().Set("Allow", list)
 	writeAnswer(w, http.StatusMethodNotAllowed, Answer[any]{Code: smpp.StatusInvCmdID, Message: "this path allows only " + list})
 	return false
@@ -123,7 +124,8 @@ func (h *handler) serveReady(w http.ResponseWriter) {
 func (h *handler) serve(w http.ResponseWriter, r *http.Request, op operation) {
 	body, bad := readBody(w, r)
 	if bad != nil {
-		h.recordBadBody(r, bad.Code, bad.Message)
+		q, _ := decodeRequest(field.WithCutField(body), r.Header.Get("Content-Type")) // Only its numbers matter.
+		h.recordBadBody(r, q.phones, bad.Code, bad.Message)
 		WriteError(w, bad)
 		return
 	}

@@ -1,7 +1,6 @@
 package httpapi
 
 import (
-	"bytes"
 	"cmp"
 	"errors"
 	"net"
@@ -18,13 +17,33 @@ func recordEarly(r *http.Request, account, reason, detail string) {
 	earlyrefusal.Record(r.Context(), earlyrefusal.Refusal{Account: account, From: peerOf(r), Reason: reason, Detail: detail})
 }
 
+// recordPath records a request for an unknown path. The path could hold a key, so it is not shown.
+func recordPath(r *http.Request) {
+	earlyrefusal.Record(r.Context(), earlyrefusal.Refusal{
+		Account: namedAccount(r), From: peerOf(r), Routine: r.Method == http.MethodGet || isProbe(r),
+		Reason: "path", Detail: "neither the API nor a dialect of the policy has the path",
+	})
+}
+
+// recordMethod records a request whose path allows only other methods.
+func recordMethod(r *http.Request, account, allowed string) {
+	earlyrefusal.Record(r.Context(), earlyrefusal.Refusal{
+		Account: account, From: peerOf(r), Routine: isProbe(r),
+		Reason: "method", Detail: "this path allows only " + allowed,
+	})
+}
+
+// isProbe reports whether r has a method that health checks use, and senders do not.
+func isProbe(r *http.Request) bool {
+	return r.Method == http.MethodHead || r.Method == http.MethodOptions
+}
+
 // recordBadBody records a request whose body is too large or incomplete. If its password is right,
-// it also counts as a refused message, which the journal keeps and the alerts see.
-func (h *handler) recordBadBody(r *http.Request, code smpp.Status, detail string) {
+// each number in the body's beginning also counts as a refused message, which the journal keeps and
+// the alerts see.
+func (h *handler) recordBadBody(r *http.Request, phones []string, code smpp.Status, detail string) {
 	account, password, _ := r.BasicAuth()
-	refused := earlyrefusal.Refusal{Account: account, From: peerOf(r), Reason: "body", Detail: detail}
-	earlyrefusal.Record(r.Context(), refused)
-	earlyrefusal.Log(r.Context(), refused) // also without an account, whose name may be in the unread part
+	recordEarly(r, account, "body", detail)
 
 	// A failed login counts towards a lockout, so a login is tried only if it was read whole.
 	hasLogin := password != "" && h.Policy.Load().Accounts[account] != nil
@@ -40,15 +59,20 @@ func (h *handler) recordBadBody(r *http.Request, code smpp.Status, detail string
 	if c.Done != nil {
 		defer c.Done()
 	}
-	h.Acceptor.Refused(accept.Client{Account: c.Account, From: c.From}, "", &smpp.StatusError{Status: code, Err: errors.New(detail)})
+	if len(phones) > 0 {
+		phones[len(phones)-1] = "" // It may be cut.
+	}
+	h.countRefused(accept.Client{Account: c.Account, From: c.From}, phones, &smpp.StatusError{Status: code, Err: errors.New(detail)})
 }
 
-// withoutCutField drops the last field from the beginning of a form. It could be half a password.
-func withoutCutField(beginning []byte) []byte {
-	if i := bytes.LastIndexByte(beginning, '&'); i >= 0 {
-		return beginning[:i]
+// countRefused records a refusal for each number of a request, or one if it has no readable number.
+func (h *handler) countRefused(client accept.Client, phones []string, err error) {
+	if len(phones) == 0 {
+		phones = []string{""}
 	}
-	return beginning
+	for _, phone := range phones {
+		h.Acceptor.Refused(client, phone, err)
+	}
 }
 
 // namedAccount returns the account of a request whose dialect is not known.

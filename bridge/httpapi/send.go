@@ -52,12 +52,7 @@ func (h *handler) send(ctx context.Context, c Caller, r *http.Request, body []by
 // refuseMalformed records a refusal with the given detail for each number of a malformed request,
 // and returns bad.
 func (h *handler) refuseMalformed(client accept.Client, q *request, bad *Error, detail malformed) error {
-	if q.phones == nil {
-		q.phones = []string{""}
-	}
-	for _, phone := range q.phones {
-		h.Acceptor.Refused(client, phone, &smpp.StatusError{Status: bad.Code, Err: detail})
-	}
+	h.countRefused(client, q.phones, &smpp.StatusError{Status: bad.Code, Err: detail})
 	return bad
 }
 

@@ -77,8 +77,12 @@ func (g *Guard) Authenticate(r *http.Request, body []byte) (httpapi.Caller, erro
 	signed := sig != signature{}
 	account, password, ok := r.BasicAuth()
 	from := net.TCPAddrFromAddrPort(client.Addr)
+	hasOtherScheme := !ok && r.Header.Get("Authorization") != ""
+	anonymous := account == "" && !signed && !hasOtherScheme
 	record := func(reason, detail string) {
-		earlyrefusal.Record(r.Context(), earlyrefusal.Refusal{Account: account, From: from, Reason: reason, Detail: detail})
+		awaitsChallenge := reason == reasonAnonymous && anonymous
+		routine := awaitsChallenge || reason == reasonPlain // The latter has its own warning.
+		earlyrefusal.Record(r.Context(), earlyrefusal.Refusal{Account: account, From: from, Reason: reason, Detail: detail, Routine: routine})
 	}
 	switch {
 	case client.Exposed && !g.insecure:

@@ -23,6 +23,9 @@ type Refusal struct {
 	From    net.Addr
 	Reason  string // one of a fixed set of names
 	Detail  string // never quotes the request
+	// Routine marks a request that loses no message unless it names a known account, such as a
+	// scanner's GET, or one that awaits a 401 challenge.
+	Routine bool
 }
 
 // A Recorder writes refusals to their account and to the log.
@@ -39,30 +42,31 @@ type logKey struct{ account, reason string }
 
 type contextKey struct{}
 
-// Wrap makes [Record] and [Log] work for the requests of next. Elsewhere they do nothing.
+// Wrap makes [Record] work for the requests of next. Elsewhere it does nothing.
 func (rec *Recorder) Wrap(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		next.ServeHTTP(w, r.WithContext(context.WithValue(r.Context(), contextKey{}, rec)))
 	})
 }
 
-// Record counts a refusal for its account, and logs it. It ignores a request without a known
-// account, such as a port scanner's.
+// Record counts a refusal for its account, and logs it. Without a known account, it only logs the
+// refusal, and ignores a routine one.
 func Record(ctx context.Context, r Refusal) {
-	rec, ok := ctx.Value(contextKey{}).(*Recorder)
-	if !ok || !rec.HasAccount(r.Account) {
-		return
-	}
-	rec.Tally.Add(refusal.Event{Account: r.Account, Operation: refusal.OpHTTP, Reason: r.Reason, Detail: r.Detail, From: r.From, At: rec.Now()})
-	Log(ctx, r)
-}
-
-// Log writes at most one line a minute for each account and reason.
-func Log(ctx context.Context, r Refusal) {
 	rec, ok := ctx.Value(contextKey{}).(*Recorder)
 	if !ok {
 		return
 	}
+	known := rec.HasAccount(r.Account)
+	if known {
+		rec.Tally.Add(refusal.Event{Account: r.Account, Operation: refusal.OpHTTP, Reason: r.Reason, Detail: r.Detail, From: r.From, At: rec.Now()})
+	}
+	if known || !r.Routine {
+		rec.log(ctx, r)
+	}
+}
+
+// log writes at most one line a minute for each account and reason.
+func (rec *Recorder) log(ctx context.Context, r Refusal) {
 	if !rec.HasAccount(r.Account) {
 		r.Account = "" // It could be a misplaced password.
 	}

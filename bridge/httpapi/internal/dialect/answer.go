@@ -57,9 +57,12 @@ func (d *Dialect) Write(w http.ResponseWriter, o Outcome) {
 		body, _ = encoding.ReplaceUnsupported(e.NewEncoder()).String(body) // This encoder does not fail.
 	}
 	w.Header().Set("Content-Type", contentType)
-	w.WriteHeader(cmp.Or(d.Answer.Status, d.statuses[o.Status], o.Status))
+	w.WriteHeader(d.Status(o.Status))
 	_, _ = io.WriteString(w, body) // An error means that the caller has disconnected.
 }
+
+// Status returns what the caller gets in place of a status of the HTTP API.
+func (d *Dialect) Status(native int) int { return cmp.Or(d.Answer.Status, d.statuses[native], native) }
 
 func charsetOf(contentType string) string {
 	_, params, _ := mime.ParseMediaType(contentType) // A malformed type declares nothing.

@@ -93,11 +93,15 @@ func (d *Dialect) Read(r *http.Request, body []byte, now time.Time) (q Request) 
 	if q.Account == "" {
 		q.Account = f.literal(d.Fields.Account)
 	}
-	if account, password, ok := r.BasicAuth(); ok && q.Password == "" {
+	lacksLogin := q.Password == "" || f.damaged && q.Account == ""
+	if account, password, ok := r.BasicAuth(); ok && lacksLogin {
 		q.Account, q.Password = cmp.Or(d.Account, account), password
 	}
 	q.Phones = d.phones(f)
 	d.content(d, f, &q, now)
+	if d.URLEncoded {
+		q.Draft.Text = f.urlDecode(d.Fields.Content, q.Draft.Text)
+	}
 	if q.Draft.Text == "" && !q.Nothing {
 		f.refuse(smpp.StatusInvDftMsgID, d.Fields.Content, "a text is required")
 	}
@@ -120,11 +124,13 @@ func (d *Dialect) phones(f *form) (phones []string) {
 		v.octets = v.sent.PhoneList()
 	}
 	for phone := range v.sent.SplitPhones(f.toUTF8(name, v, f.decode), d.separators) {
-		if len(phones) == accept.MaxDrafts {
-			f.refuse(smpp.StatusInvNumDests, name, "a list must have 1 to 200 numbers")
-			return nil
+		if len(phones) == field.MaxPhones {
+			break
 		}
 		phones = append(phones, phone)
+	}
+	if len(phones) > accept.MaxDrafts {
+		f.refuse(smpp.StatusInvNumDests, name, "a list must have 1 to 200 numbers")
 	}
 	if phones == nil {
 		f.refuse(smpp.StatusInvDstAdr, name, "a number is required")

@@ -17,6 +17,7 @@ func testDialect(path string) *Dialect {
 		{Path: "/k", Like: "kannel"}, {Path: "/j", Like: "jasmin"}, {Path: "/a", Like: "alertmanager"},
 		{Path: "/own", Fields: configs.DialectFields{Ref: "no"}, Empty: []string{"at"}},
 		{Path: "/gbk", Charset: "gbk", Answer: configs.DialectAnswer{OK: "成功${count}", Status: 200}},
+		{Path: "/url", URLEncoded: true}, {Path: "/urlgbk", URLEncoded: true, Charset: "gbk"}, {Path: "/urlk", URLEncoded: true, Like: "kannel"},
 		{Path: "/xml", Answer: configs.DialectAnswer{Type: "text/xml", Refused: "<r>${code} ${message}</r>"}},
 		{Path: "/html", Answer: configs.DialectAnswer{Type: "text/HTML"}},
 		{Path: "/json", Answer: configs.DialectAnswer{Type: "application/json", Refused: `{"m":"${message}"}`}},
@@ -135,6 +136,12 @@ func TestRead(t *testing.T) {
 		{"/own?phone=+6591234567,+091234567890,+912345678&content=a&account=c&password=d", "Authorization: Basic YTpi", "", "[+6591234567 091234567890 912345678] a|c:d"},
 		{"/own?phone=6591234567", "", "\uFEFF content=a\r\n", "[6591234567] a"},
 		{"/own?phone=1", "", "", "refused content 99"},
+		{"/own", "", `{"phone":1,"content":"%E4%BD%A0+"}`, "[1] %E4%BD%A0+"},
+		{"/url", "", `{"phone":"+1","content":"%E4%BD%A0+%2B%2541 95%","password":"%41+"}`, "[+1] 你 +%41 95%|:%41+"},
+		{"/url", "", `{"phone":1,"content":"%C4%E3"}`, "refused content 192"},
+		{"/urlgbk", "Content-Type: application/json; charset=utf-8", `{"phone":1,"content":"【签】%c4%e3%D5Z"}`, "[1] 【签】你語"},
+		{"/urlgbk", "", `{"phone":1,"content":"%C4"}`, "refused content 192"},
+		{"/urlk?to=1&text=%25E4%25BD%25A0", "", "", "[1] 你"},
 		{"/own", "", `{"phone":"1","content":"a","at":false}`, "[1] a"},
 		{"/own", "", `{"phone":"1","content":"a","at":true}`, "refused at 196"},
 		{"/form?to=1&text=a&username=c&password=d", "", "", "[1] a|fixed:d"},
@@ -158,6 +165,38 @@ func TestRead(t *testing.T) {
 		}
 		if got := summary(testDialect(r.URL.Path).Read(r, []byte(tt.body), now), now); got != tt.want {
 			t.Errorf("%.100s %q: got %q, want %q", tt.target, tt.body, got, tt.want)
+		}
+	}
+}
+
+func TestLoginOfDamagedJSON(t *testing.T) {
+	t.Parallel()
+	const login = `"account":"a", "password" : "p"`
+	logins := map[string]string{
+		`{` + login:           "a:p",
+		`{` + login + `,}`:    "a:p",
+		`{` + login + "}\x00": "a:p",
+		`{"x":{"y":1,"account":"b","z":2},` + login + `,}`:         "a:p",
+		`{"account":"a","password":12,}`:                           "a:12",
+		`{"account":"a","password":12`:                             "a:",
+		`{"account":"a","password":"p`:                             "a:",
+		`{"account":"a","password":}`:                              "a:",
+		`{"account":"a\z","password":"p"}`:                         ":p",
+		`{"content":"{"x":1,"password":"q","y":2}",` + login + `}`: "a:",
+		`{` + login + strings.Repeat(`,"x":[`, 100):                ":",
+	}
+	for _, damage := range []string{"x\ny", "x\ty", `x"y`, `"x"`, `x","y`, `x",y`, `x"}`, `C:\dir`, `x\`, `{"account":"b"}`, `x":["`} {
+		text := `"content":"` + damage + `"`
+		logins[`{`+login+`,`+text+`}`] = "a:p"
+		logins["{\n"+text+",\n"+login+"\n}"] = "a:p"
+		logins[`{`+text+`,`+login+`,`+text+`}`] = "a:p"
+		logins[`{"password":"`+damage+`","account":"a"}`] = "a:"
+		logins[`{"account":"a","password":"`+damage+`"}`] = "a:"
+	}
+	for body, want := range logins {
+		q := testDialect("/own").Read(httptest.NewRequest(http.MethodPost, "/own?phone=1&content=a", nil), []byte(body), time.Time{})
+		if got := q.Account + ":" + q.Password; got != want || summary(q, time.Time{}) != "refused body 192" {
+			t.Errorf("%q: login = %q, fault = %v; want %q and a refused body", body, got, q.Fault, want)
 		}
 	}
 }

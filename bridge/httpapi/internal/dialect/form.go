@@ -19,6 +19,7 @@ type form struct {
 	values    map[string]value
 	charset   charset.Charset
 	firstWins bool   // a repeated field is ignored, even with another value
+	damaged   bool   // only a part of the body is readable
 	fault     *Fault // the first fault
 }
 
@@ -59,6 +60,7 @@ func (f *form) addBody(body []byte) {
 	err := field.ReadBody(bytes.TrimRight(body, "\r\n"), declared, func(name string, v field.Value) { f.add(name, v, marked) })
 	for _, unreadable := range []error{field.ErrObject, field.ErrMultipart} {
 		if errors.Is(err, unreadable) {
+			f.damaged = true
 			f.refuse(smpp.StatusInvOptParStream, "body", unreadable.Error())
 		}
 	}
@@ -134,6 +136,11 @@ func (f *form) literal(name string) string {
 }
 
 func (f *form) decode(v value) string { return v.in(f.charset) }
+
+// urlDecode decodes the text of a field once more.
+func (f *form) urlDecode(name, text string) string {
+	return f.toUTF8(name, value{octets: field.URLDecode(text, f.charset), decoded: true}, nil)
+}
 
 // toUTF8 converts the value of a field. Decoders and many clients write U+FFFD for a damaged
 // character, so that character is refused.

@@ -4,6 +4,7 @@
 //
 //	field.go    detects the format, and reads forms
 //	json.go     reads objects, lists and numbers
+//	damaged.go  reads what is intact in a damaged or cut body
 //	phones.go   decides whether an unescaped "+" belongs to a phone number
 package field
 
@@ -13,6 +14,7 @@ import (
 	"errors"
 	"io"
 	"mime/multipart"
+	"regexp"
 	"strings"
 	"unicode/utf8"
 
@@ -64,7 +66,7 @@ const BOM = "\uFEFF"
 var (
 	ErrObject    = errors.New("is not a valid JSON object")
 	ErrMultipart = errors.New("is not a valid multipart form")
-	// ErrCharset marks JSON that is not UTF-8. Its fields are read, unless ErrObject is joined to it.
+	// ErrCharset marks JSON that is not UTF-8. ErrObject may be joined to it.
 	ErrCharset = errors.New("is not UTF-8")
 )
 
@@ -134,6 +136,17 @@ func ReadPairs(pairs string, add func(name string, v Value)) {
 		regular := hasValue && nameOK && textOK
 		add(name, Value{Kind: Text, Text: text, Format: URLEncoded, Irregular: !regular, urlencoded: rawText})
 	}
+}
+
+var asciiRun = regexp.MustCompile(`[[:ascii:]]+`)
+
+// URLDecode decodes a UTF-8 text whose escapes are octets in the charset c. Characters outside
+// ASCII stay, such as a signature that the caller has added after encoding.
+func URLDecode(text string, c charset.Charset) string {
+	return asciiRun.ReplaceAllStringFunc(text, func(run string) string {
+		octets, _ := unescape(run, ' ')
+		return c.Decode(octets)
+	})
 }
 
 // unescape decodes a urlencoded text, and writes plus for each "+". Like the old gateways, it keeps

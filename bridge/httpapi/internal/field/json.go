@@ -10,10 +10,14 @@ import (
 )
 
 // ReadObject passes each member of a JSON object to add. Unlike json.Unmarshal, it shows repeated
-// names, and keeps the original text of a number.
+// names, and keeps the original text of a number. With ErrObject, it passes the intact members.
 func ReadObject(text []byte, add func(name string, v Value)) error {
 	rest, isObject := bytes.CutPrefix(bytes.TrimSpace(text), []byte("{"))
-	if !isObject || !json.Valid(text) {
+	if !isObject {
+		return ErrObject
+	}
+	if !json.Valid(text) {
+		readIntact(rest, add)
 		return ErrObject
 	}
 	for {

@@ -14,6 +14,10 @@ import (
 // rawPlus stands for an unescaped "+". It is white space, and no part of a character in GBK or Big5.
 const rawPlus = '\v'
 
+// MaxPhones limits how many numbers of a list are read. A list that is too long to send counts as a
+// refusal for each of them. The largest body holds fewer mainland numbers.
+const MaxPhones = 6000
+
 // minInternational is the length from which a number can include a country code.
 const minInternational = 10
 

@@ -21,7 +21,7 @@ const testDialects = `dialects:
     fields: {phone: mobile, ref: serial}
     empty: [sendTime]
     answer: {type: application/json, ok: '{"ok":${count}}', refused: '{"code":${code}}'}
-  - {name: key, path: /v2/send.json, account: old, fields: {password: apikey}, answer: {ok: OK}}
+  - {name: key, path: /api/v2/send, account: old, fields: {password: apikey}, answer: {ok: OK}}
 `
 
 func addDialects(o *node.Options) { o.Policy = append(o.Policy, testDialects...) }
@@ -62,9 +62,10 @@ func TestDialects(t *testing.T) {
 			{"GET /sms.asp?u=old&p=PW&m=12&c=private", "", "200 1"},
 			{"POST /sms.aspx", his + "private&sendTime=", `200 {"ok":2}`},
 			{"POST /sms.aspx", strings.Replace(his, ";12", "", 1) + "other", `409 {"code":19}`},
+			{"POST /sms.aspx", `{"account":"old","password":"PW","mobile":13800138005,"content":"private",}`, `400 {"code":192}`},
 			{"POST /sms.aspx", his + "private&sendTime=1", `400 {"code":196}`},
-			{"POST /v2/send.json", `{"apikey":"PW","phone":13800138004,"content":"private"}`, "200 OK"},
-			{"POST /v2/send.json", `{"apikey":"PW",`, "400 body: is not a valid JSON object"},
+			{"POST /api/v2/send", `{"apikey":"PW","phone":13800138004,"content":"private"}`, "200 OK"},
+			{"POST /api/v2/send", `{"apikey":"PW`, "400 body: is not a valid JSON object"},
 		} {
 			Want(t, tt[0]+" "+tt[1], s.callDialect(tt[0], tt[1]), tt[2])
 		}
