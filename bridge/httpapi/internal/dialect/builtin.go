@@ -66,7 +66,9 @@ func kannelFields(f *form, r *http.Request, body []byte) {
 		f.addBody(body)
 	}
 	for short, name := range map[string]string{"user": "username", "pass": "password"} {
-		if _, ok := f.values[name]; !ok {
+		long, hasLong := f.values[name]
+		_, hasShort := f.values[short]
+		if hasShort && (!hasLong || long.sent.AfterDamage) {
 			f.values[name] = f.values[short]
 		}
 	}

@@ -93,8 +93,8 @@ func (d *Dialect) Read(r *http.Request, body []byte, now time.Time) (q Request) 
 	if q.Account == "" {
 		q.Account = f.literal(d.Fields.Account)
 	}
-	lacksLogin := q.Password == "" || f.damaged && q.Account == ""
-	if account, password, ok := r.BasicAuth(); ok && lacksLogin {
+	prefersBasic := q.Password == "" || f.values[d.Fields.Password].sent.AfterDamage
+	if account, password, ok := r.BasicAuth(); ok && prefersBasic {
 		q.Account, q.Password = cmp.Or(d.Account, account), password
 	}
 	q.Phones = d.phones(f)

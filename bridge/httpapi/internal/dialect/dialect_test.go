@@ -201,6 +201,27 @@ func TestLoginOfDamagedJSON(t *testing.T) {
 	}
 }
 
+// A login that is taken from a text would fail, and lock out a caller that has the right password.
+func TestLoginInsideDamagedTextIsNotPreferred(t *testing.T) {
+	t.Parallel()
+	const text = `"{"x":1,"account":"b","username":"b","password":"q","y":2}"`
+	for _, tt := range []struct{ url, body, want string }{
+		{"/own", `{"content":` + text + `}`, "basic:secret"},
+		{"/own", `{content:` + text + `}`, "basic:secret"},
+		{"/own?account=a&password=p", `{"content":` + text + `}`, "a:p"},
+		{"/k?user=a&pass=p", `{"text":` + text + `}`, "a:p"},
+		{"/k?user=b&pass=q&username=a&password=p", "", "a:p"},
+		{"/own", `{"account":"a" , "password":"p","content":"x"y"}`, "a:p"},
+	} {
+		r := httptest.NewRequest(http.MethodPost, tt.url, nil)
+		r.SetBasicAuth("basic", "secret")
+		q := testDialect(r.URL.Path).Read(r, []byte(tt.body), time.Time{})
+		if got := q.Account + ":" + q.Password; got != tt.want {
+			t.Errorf("%s %s: login = %q, want %q", tt.url, tt.body, got, tt.want)
+		}
+	}
+}
+
 func TestWrite(t *testing.T) {
 	t.Parallel()
 	accepted, limit := Outcome{Status: 200, ID: "a1", Count: 2}, Outcome{Status: 429, Code: smpp.StatusThrottled, Message: `content: "<${id}`}

@@ -19,7 +19,6 @@ type form struct {
 	values    map[string]value
 	charset   charset.Charset
 	firstWins bool   // a repeated field is ignored, even with another value
-	damaged   bool   // only a part of the body is readable
 	fault     *Fault // the first fault
 }
 
@@ -60,7 +59,6 @@ func (f *form) addBody(body []byte) {
 	err := field.ReadBody(bytes.TrimRight(body, "\r\n"), declared, func(name string, v field.Value) { f.add(name, v, marked) })
 	for _, unreadable := range []error{field.ErrObject, field.ErrMultipart} {
 		if errors.Is(err, unreadable) {
-			f.damaged = true
 			f.refuse(smpp.StatusInvOptParStream, "body", unreadable.Error())
 		}
 	}

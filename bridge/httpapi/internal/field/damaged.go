@@ -24,24 +24,30 @@ var (
 // It omits what is doubtful, because a misread password would lock its caller out.
 func readIntact(text []byte, add func(name string, v Value)) {
 	var names []string
-	values := map[string][]byte{}
+	var afterDamage bool
+	intact := map[string]Value{}
 	rest := slices.Concat([]byte(","), text)
 	for at := memberStart.FindSubmatchIndex(rest); at != nil; at = memberStart.FindSubmatchIndex(rest) {
 		if len(names) == maxDamagedMembers {
 			return
 		}
+		skipped := bytes.TrimSpace(rest[:at[0]])
+		afterDamage = afterDamage || len(skipped) > 0
 		name := string(rest[at[2]:at[3]])
 		value := intactValue(rest[at[1]:])
 		rest = rest[at[1]+len(value):]
 		if slices.Contains(names, name) { // One of the two may be a piece of a text.
-			value = nil
+			delete(intact, name)
+		} else if value != nil {
+			v := jsonValue(value)
+			v.AfterDamage = afterDamage
+			intact[name] = v
 		}
 		names = append(names, name)
-		values[name] = value
 	}
 	for _, name := range names {
-		if values[name] != nil {
-			add(name, jsonValue(values[name]))
+		if v, ok := intact[name]; ok {
+			add(name, v)
 		}
 	}
 }

@@ -54,6 +54,8 @@ type Value struct {
 	// Irregular marks a urlencoded field without "=", or with a "%" that begins no escape.
 	Irregular   bool
 	ContentType string // of a part of a multipart form
+	// AfterDamage marks a JSON member that follows a damaged one. It may be a piece of that one's text.
+	AfterDamage bool
 
 	urlencoded string // the value as it was sent
 	exponent   bool   // the value is a JSON number such as 1E+2
