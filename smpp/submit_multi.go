@@ -61,14 +61,18 @@ func (m *SubmitMulti) decode(body string) error {
 	m.Message.SourceAddrNPI = c.octet()
 	m.Message.SourceAddr = c.cstring(&fieldSourceAddr)
 	n := int(c.octet())
-	if n < 1 || n > MaxDestinations {
-		c.fail(StatusInvNumDests, "number_of_dests must be between 1 and 254")
+	if c.err != nil {
+		return c.err
 	}
 	// Do not allocate more destinations than the body can hold. A destination takes at least
 	// three octets.
 	m.Destinations = make([]Destination, 0, min(n, len(c.rest)/3))
-	for ; n > 0 && c.err == nil; n-- {
+	for len(m.Destinations) < n && c.err == nil {
 		m.Destinations = append(m.Destinations, c.destination())
+	}
+	// A list that is too long is read first, so that each destination counts as refused.
+	if n < 1 || n > MaxDestinations {
+		return &StatusError{Status: StatusInvNumDests, Err: decodeError("number_of_dests must be between 1 and 254")}
 	}
 	m.Message.decodeTail(&c)
 	return c.err

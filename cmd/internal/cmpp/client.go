@@ -29,7 +29,7 @@ type Client struct {
 
 // NewClient returns a Client that has not logged in.
 func NewClient(conn net.Conn, v Version) *Client {
-	return &Client{Conn: conn, Version: v, In: bufio.NewReader(conn)}
+	return &Client{Conn: conn, Version: v, In: bufio.NewReaderSize(conn, MaxPDU)}
 }
 
 // A LoginError is the Status of a refused login.

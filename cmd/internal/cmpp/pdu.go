@@ -44,7 +44,9 @@ const (
 const (
 	HeaderLen  = 12
 	MaxNumbers = 100
-	MaxPDU     = 163 + 32*MaxNumbers + 255 // the longest SUBMIT of 3.0
+	// MaxPDU is the longest SUBMIT that the fields of 3.0 can describe. A group of more than
+	// MaxNumbers is thus read, and each of its numbers counts as refused.
+	MaxPDU = 163 + 32*255 + 255
 )
 
 // Errors of Read and Decode.

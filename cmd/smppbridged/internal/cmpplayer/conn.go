@@ -96,7 +96,7 @@ type request struct {
 
 func newConn(below net.Conn, accounts Accounts) *conn {
 	return &conn{
-		Conn: below, accounts: accounts, in: bufio.NewReader(below), version: cmpp.V2, ignore: func(string, string) {},
+		Conn: below, accounts: accounts, in: bufio.NewReaderSize(below, cmpp.MaxPDU), version: cmpp.V2, ignore: func(string, string) {},
 		requests: make(map[uint32]*request), newest: make(map[uint32]*request), held: make(map[*request]bool),
 	}
 }

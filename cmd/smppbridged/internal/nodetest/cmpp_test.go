@@ -389,7 +389,7 @@ func TestCMPPRefusalsAndQuirks(t *testing.T) {
 			h, got = quiet.exchange(quiet.pdu(cmpp.ActiveTestID, nil))
 			Want(t, "answer to ACTIVE_TEST", fmt.Sprint(h.Command, got), fmt.Sprint(cmpp.ActiveTestID|cmpp.Resp, []byte{0}))
 		}
-		for _, length := range []string{"\x00\x00\x00\x0b", "\x00\x00\x0e\x23", "GET "} {
+		for _, length := range []string{"\x00\x00\x00\x0b", "\x00\x00\x21\x83", "GET "} {
 			bad := s.login(cmpp.V3, "rate")
 			_, err := bad.Write([]byte(length))
 			bad.must(err)

@@ -39,6 +39,8 @@ func TestRefusalsOnTheWireAreNoticed(t *testing.T) {
 			binary.BigEndian.PutUint32(pdu, length)
 			return pdu
 		}
+		longList := "\x00\x00\x00\x00\xff" + strings.Repeat("\x01\x00\x00"+phone+"\x00", 255)
+		longMulti := append(onlyHeader(smpp.SubmitMultiID, uint32(smpp.HeaderLen+len(longList))), longList...)
 		cmppSubmit := func(v cmpp.Version, body cmpp.Body) []byte {
 			return cmpp.Append(nil, v, cmpp.Header{Command: cmpp.SubmitID}, body)
 		}
@@ -63,6 +65,7 @@ func TestRefusalsOnTheWireAreNoticed(t *testing.T) {
 			{"malformed submit_sm", transmitter, onlyHeader(smpp.SubmitSMID, smpp.HeaderLen), 1, ""},
 			{"malformed data_sm", transmitter, onlyHeader(smpp.DataSMID, smpp.HeaderLen), 1, ""},
 			{"malformed submit_multi", transmitter, onlyHeader(smpp.SubmitMultiID, smpp.HeaderLen), 1, ""},
+			{"long submit_multi", transmitter, longMulti, 255, ""},
 			{"oversized submit_sm", transmitter, onlyHeader(smpp.SubmitSMID, smpp.MaxPDU+1), 1, ""},
 			{"oversized query_sm", transmitter, onlyHeader(smpp.QuerySMID, smpp.MaxPDU+1), 0, ""},
 
@@ -73,7 +76,8 @@ func TestRefusalsOnTheWireAreNoticed(t *testing.T) {
 			{"binary format", cmpp2, cmppSubmit(cmpp.V2, &cmpp.Submit{Format: 4, Numbers: []string{phone}}), 1, ""},
 			{"malformed number", cmpp2, cmppSubmit(cmpp.V2, sms("private", phone, "x")), 2, ""},
 			{"long group", cmpp2, cmppSubmit(cmpp.V2, sms("private", cmppNumbers("138", 101)...)), 101, ""},
-			{"oversized SUBMIT", cmpp2, cmppSubmit(cmpp.V2, sms("private", cmppNumbers("138", 250)...)), 1, ""},
+			{"very long group", cmpp2, cmppSubmit(cmpp.V2, sms("private", cmppNumbers("138", 250)...)), 250, ""},
+			{"oversized SUBMIT", cmpp2, cmppSubmit(cmpp.V2, cmpp.Raw(strings.Repeat("x", cmpp.MaxPDU))), 1, ""},
 
 			{"space in a URL", anonymous(s.APIAddr), get("text=private text"), 0, header},
 			{"oversized URL", anonymous(s.APIAddr), get(strings.Repeat("private", 4000)), 0, header},
