@@ -119,6 +119,15 @@ func newAccess(c *configs.AccountBind) (Access, error) {
 	return a, nil
 }
 
+func (a *Access) allows(t smpp.BindType) bool {
+	return len(a.types) == 0 || slices.Contains(a.types, t)
+}
+
+// mayReceive reports whether the account may have a bind that gets deliver_sm.
+func (a *Access) mayReceive() bool {
+	return a.allows(smpp.Receiver) || a.allows(smpp.Transceiver)
+}
+
 // Check returns nil if p may bind, and otherwise the Refusal. It checks neither the password nor
 // the number of binds.
 func (a *Access) Check(p *Peer) error {
@@ -129,7 +138,7 @@ func (a *Access) Check(p *Peer) error {
 		return refusedCMPP
 	case a.cmpp && !p.cmpp && p.bind != bindHTTP:
 		return refusedSMPP
-	case len(a.types) > 0 && !slices.Contains(a.types, p.bind):
+	case !a.allows(p.bind):
 		return refusedType
 	case a.tls != "any" && p.tls == nil:
 		return refusedTLS

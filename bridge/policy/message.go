@@ -252,10 +252,13 @@ func (a *Account) setTimes(msg *store.Message, m *smpp.SubmitSM, now time.Time, 
 }
 
 // receiptsFor returns the outcomes that get a receipt. An account with a webhook gets receipts
-// for all outcomes.
+// for all outcomes. Any other account gets none if no bind could ever collect them.
 func (a *Account) receiptsFor(registeredDelivery uint8) store.Wants {
 	if a.Webhook != "" {
 		return store.WantsSuccess | store.WantsFailure
+	}
+	if !a.Access.mayReceive() {
+		return 0
 	}
 	return wantedReceipts(registeredDelivery)
 }

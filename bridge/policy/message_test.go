@@ -133,6 +133,26 @@ func TestWantedReceipts(t *testing.T) {
 	}
 }
 
+func TestReceiptsNeedAWayToTheClient(t *testing.T) {
+	for settings, want := range map[string]store.Wants{
+		`bind: {types: []}`:                      store.WantsFailure,
+		`bind: {types: [transceiver]}`:           store.WantsFailure,
+		`bind: {types: [transmitter, receiver]}`: store.WantsFailure,
+		`bind: {types: [transmitter]}`:           0,
+		`bind: {types: [transmitter, http]}`:     0,
+
+		`bind: {types: [transmitter]}, webhook: "http://127.0.0.1:1/"`: store.WantsSuccess | store.WantsFailure,
+	} {
+		account := compile1(t, replaceOne(t, testPolicy, "rate: 5", "rate: 5, "+settings), "otp")
+		m := submitSM("您的验证码是4711。")
+		m.RegisteredDelivery = smpp.RegisteredDeliveryFailure
+		got, err := account.NewMessage(m, time.Now())
+		if err != nil || got.Wants != want {
+			t.Errorf("%s: Wants = %v, %v; want %v", settings, got.Wants, err, want)
+		}
+	}
+}
+
 // A non-zero priority_flag makes a message "preferred". Preferred messages go before normal
 // ones, but after urgent ones such as one-time codes. The account "flat" is configured to
 // ignore the flag.

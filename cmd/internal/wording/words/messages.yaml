@@ -112,5 +112,5 @@ again.skip.discarded: ["an admin has discarded the kept text", "管理员已丢�
 again.skip.discarded.console: ["an admin has discarded the kept message", "管理员已丢弃这条暂存短信"]
 again.skip.dry_run: ["the account has dry_run, so the kept text would reach no phone", "账号处于试运行（dry_run），暂存短信发不到手机上"]
 again.skip.dry_run.console: ["the account has dry_run, so the kept message would reach no phone", "账号处于试运行（dry_run），暂存短信发不到手机上"]
-again.skip.no_receipt: ["the client requested no receipt", "客户端未请求回执"]
+again.skip.no_receipt: ["the client requested no receipt, or was only allowed to send", "客户端未请求回执，或当时只允许发送"]
 again.skip.queued: ["the receipt still waits for the client", "回执仍在等待推送"]
