@@ -536,13 +536,18 @@ groups:
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#results-unknown'
 
       - alert: SmppbridgeApiSlow
+        # On a quiet route, one call decides the percentile, so ten must be slow. Prometheus 3 writes le as 1.0.
         expr: >-
-          histogram_quantile(0.99, sum by (route, le) (rate(smppbridge_aliyun_call_seconds_bucket[5m]))) > 1
-          or histogram_quantile(0.99, sum by (route, le) (rate(smppbridge_tencent_call_seconds_bucket[5m]))) > 1
+          histogram_quantile(0.95, sum by (route, le) (rate(smppbridge_aliyun_call_seconds_bucket[5m]))) > 1
+            and sum by (route) (increase(smppbridge_aliyun_call_seconds_bucket{le="+Inf"}[5m]))
+              - sum by (route) (increase(smppbridge_aliyun_call_seconds_bucket{le=~"1|1.0"}[5m])) >= 10
+          or histogram_quantile(0.95, sum by (route, le) (rate(smppbridge_tencent_call_seconds_bucket[5m]))) > 1
+            and sum by (route) (increase(smppbridge_tencent_call_seconds_bucket{le="+Inf"}[5m]))
+              - sum by (route) (increase(smppbridge_tencent_call_seconds_bucket{le=~"1|1.0"}[5m])) >= 10
         for: 5m
         labels: {severity: warn, follows: api}
         annotations:
-          summary: The p99 latency of API calls through {{ $labels.route }} is {{ $value | humanizeDuration }}.
+          summary: The p95 latency of API calls through {{ $labels.route }} is {{ $value | humanizeDuration }}.
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#api-slow'
 
       # Faults of the provider account: arrears, keys, permission. They do not go away by themselves.
@@ -710,10 +715,17 @@ groups:
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#receipts-refused'
 
       - alert: SmppbridgeReportsOnlyOnRequest
-        # Polled reports are two minutes late and cost a query each.
+        # Polling alone is healthy. Reports are expected without it if a queue is being read, or if more
+        # than a tenth of last week's needed no poll.
         expr: >-
           sum(rate(smppbridge_bridge_polls_total{result="ended"}[30m]))
           / sum(rate(smppbridge_bridge_reports_total{result="applied"}[30m])) > 0.5
+          and (
+            sum(rate(smppbridge_aliyun_queue_requests_total{kind="SmsReport"}[30m])) > 0
+            or sum(rate(smppbridge_tencent_queue_requests_total[30m])) > 0
+            or sum(rate(smppbridge_bridge_polls_total{result="ended"}[7d]))
+              / sum(rate(smppbridge_bridge_reports_total{result="applied"}[7d])) < 0.9
+          )
         for: 15m
         labels: {severity: warn}
         annotations:

@@ -42,6 +42,7 @@ type Client struct {
 	calls    *prometheus.CounterVec
 	seconds  *prometheus.HistogramVec
 	received *prometheus.CounterVec
+	pulls    *prometheus.CounterVec
 }
 
 type route struct {
@@ -72,6 +73,10 @@ func New(cfg Config) *Client {
 		seconds: metrics.NewHistogramVec(prometheus.HistogramOpts{
 			Name: "smppbridge_tencent_call_seconds",
 			Help: "Duration of SendSms calls to Tencent Cloud, including unanswered calls.",
+		}, []string{"route"}),
+		pulls: metrics.NewCounterVec(prometheus.CounterOpts{
+			Name: "smppbridge_tencent_queue_requests_total",
+			Help: "Requests to Tencent Cloud's queues of reports and replies, including failed ones.",
 		}, []string{"route"}),
 		received: metrics.NewCounterVec(prometheus.CounterOpts{
 			Name: "smppbridge_tencent_received_total",

@@ -42,6 +42,7 @@ func (c *Client) readQueue(ctx context.Context, r *route, action string, sink pr
 	defer context.AfterFunc(ctx, func() { time.AfterFunc(pullGrace, cancel) })()
 	var warnedAt time.Time
 	for ctx.Err() == nil && c.route(r.name) == r {
+		c.pulls.WithLabelValues(r.name).Inc()
 		count, failure := c.readPage(pageCtx, r, action, sink)
 		if failure != nil && ctx.Err() == nil && time.Since(warnedAt) >= time.Minute {
 			warnedAt = time.Now()

@@ -7,6 +7,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus/testutil"
+
 	"smppbridge/bridge/tencent/tencentsim"
 	"smppbridge/store"
 )
@@ -67,6 +69,7 @@ func TestPullKeepsAPageUntilItIsCommitted(t *testing.T) {
 	}
 	cancel()
 	want(t, "result of Pull", <-done, context.Canceled)
+	want(t, "both pages are counted", testutil.ToFloat64(r.pulls) >= 2, true)
 }
 
 func TestOnlyNonexistentNumbersGetErr102(t *testing.T) {

@@ -109,10 +109,18 @@ var reportAlerts = []*Alert{{
 	Name: "ReportsOnlyOnRequest", Wait: 15 * time.Minute,
 	Section: "no-reports",
 	Prometheus: Rule{
-		Note: "Polled reports are two minutes late and cost a query each.",
+		Note: `
+			Polling alone is healthy. Reports are expected without it if a queue is being read, or if more
+			than a tenth of last week's needed no poll.`,
 		Expr: `
 			sum(rate(smppbridge_bridge_polls_total{result="ended"}[30m]))
-			/ sum(rate(smppbridge_bridge_reports_total{result="applied"}[30m])) > 0.5`,
+			/ sum(rate(smppbridge_bridge_reports_total{result="applied"}[30m])) > 0.5
+			and (
+			  sum(rate(smppbridge_aliyun_queue_requests_total{kind="SmsReport"}[30m])) > 0
+			  or sum(rate(smppbridge_tencent_queue_requests_total[30m])) > 0
+			  or sum(rate(smppbridge_bridge_polls_total{result="ended"}[7d]))
+			    / sum(rate(smppbridge_bridge_reports_total{result="applied"}[7d])) < 0.9
+			)`,
 		Summary: "{{ $value | humanizePercentage }} of delivery reports arrive only through polling.",
 	},
 }, {

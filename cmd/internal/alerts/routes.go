@@ -10,10 +10,15 @@ import (
 var routeAlerts = []*Alert{{
 	Name: "ApiSlow", Wait: 5 * time.Minute,
 	Prometheus: Rule{
+		Note: "On a quiet route, one call decides the percentile, so ten must be slow. Prometheus 3 writes le as 1.0.",
 		Expr: `
-			histogram_quantile(0.99, sum by (route, le) (rate(smppbridge_aliyun_call_seconds_bucket[5m]))) > 1
-			or histogram_quantile(0.99, sum by (route, le) (rate(smppbridge_tencent_call_seconds_bucket[5m]))) > 1`,
-		Summary: "The p99 latency of API calls through {{ $labels.route }} is {{ $value | humanizeDuration }}.",
+			histogram_quantile(0.95, sum by (route, le) (rate(smppbridge_aliyun_call_seconds_bucket[5m]))) > 1
+			  and sum by (route) (increase(smppbridge_aliyun_call_seconds_bucket{le="+Inf"}[5m]))
+			    - sum by (route) (increase(smppbridge_aliyun_call_seconds_bucket{le=~"1|1.0"}[5m])) >= 10
+			or histogram_quantile(0.95, sum by (route, le) (rate(smppbridge_tencent_call_seconds_bucket[5m]))) > 1
+			  and sum by (route) (increase(smppbridge_tencent_call_seconds_bucket{le="+Inf"}[5m]))
+			    - sum by (route) (increase(smppbridge_tencent_call_seconds_bucket{le=~"1|1.0"}[5m])) >= 10`,
+		Summary: "The p95 latency of API calls through {{ $labels.route }} is {{ $value | humanizeDuration }}.",
 		Follows: "api",
 	},
 }, {
