@@ -43,7 +43,7 @@ func newOutcomeMetrics(reg prometheus.Registerer) *outcomeMetrics {
 			Name: "smppbridge_bridge_unreported_total",
 			Help: "Sent messages that had no delivery report at the given age."}, []string{"age"}),
 	}
-	for _, r := range []string{"applied", "duplicate", "orphaned", "mismatch", "interim"} {
+	for _, r := range []string{"applied", "duplicate", "orphaned", "mismatch", "interim", "simulated"} {
 		m.reports.WithLabelValues(r)
 	}
 	for _, result := range []string{pollEnded, pollWaiting, pollUnknown, pollFailed} {

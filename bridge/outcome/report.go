@@ -86,7 +86,7 @@ func (o *Outcomes) CommitReports(ctx context.Context, cmd *store.Report) error {
 	}
 	early := false
 	for i, c := range r.Codes {
-		o.metrics.reports.WithLabelValues(reportName(c)).Inc()
+		o.metrics.reports.WithLabelValues(reportName(c, &cmd.Reports[i])).Inc()
 		early = early || c == store.ReportOrphaned && cmd.Reports[i].BizID != ""
 	}
 	if !early || o.node.CatchUp(ctx) != nil { // the leader matches any remaining reports
@@ -170,9 +170,12 @@ func (o *Outcomes) Adopt(ctx context.Context, bizIDs []string) error {
 	return o.CommitReports(ctx, cmd)
 }
 
-func reportName(c store.ReportCode) string {
+func reportName(c store.ReportCode, d *store.DeliveryReport) string {
 	switch c {
 	case store.ReportApplied:
+		if d.Code == provider.CodeDryRun { // The alert ReportsOnlyOnRequest would mistake it for a push.
+			return "simulated"
+		}
 		return "applied"
 	case store.ReportDuplicate:
 		return "duplicate"

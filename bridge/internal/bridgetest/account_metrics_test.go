@@ -129,6 +129,15 @@ func TestHandsetTimeOmitsDryRuns(t *testing.T) {
 	})
 }
 
+func TestDryRunReportsAreCountedApart(t *testing.T) {
+	inDry(t, func(t *testing.T, r *rig) {
+		r.bind("dry", smpp.Transmitter).accepted("hello")
+		pass(time.Second)
+		wantValue(t, "simulated reports", r.metric("reports_total", "result=simulated"), 1)
+		wantValue(t, "applied reports", r.metric("reports_total", "result=applied"), 0)
+	})
+}
+
 func TestKeptTextsAreCountedApartFromOtherFailures(t *testing.T) {
 	inKept(t, "dedupe: 1h", func(t *testing.T, r *rig, e *esme) {
 		e.accepted(labText)
