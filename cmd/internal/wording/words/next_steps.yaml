@@ -3,7 +3,7 @@ next.NodeDown: ["Start the service smppbridged on {1}; its log says why it stopp
 next.NoLeader: ["Start the nodes that are down. On a single node, the log names the cause, such as a full disk.", "请启动已停止的节点。单节点部署时，原因（如磁盘已满）见日志。"]
 next.LinkMissing: ["Allow the cluster port between all nodes, in both directions. The log of {1} has the cause.", "请在所有节点之间双向放行集群端口。原因见 {1} 的日志。"]
 next.NodeBehind: ["A node that was down catches up by itself. Otherwise check the speed of its disk.", "刚恢复的节点会自动同步数据。否则请检查其磁盘速度。"]
-next.ReceiptsWait: ["Ask the client's team to bind as a receiver or to repair their webhook, before the receipts expire. If the client never reads receipts, allow neither receiver nor transceiver in the account's bind.types.", "请在回执过期前，通知客户端团队建立接收连接或修复 Webhook。如果客户端从不读取回执，请设置账号的 bind.types（接入方式），不要包含 receiver 和 transceiver。"]
+next.ReceiptsWait: ["Ask the client's team to bind as a receiver or to repair their webhook, before the receipts expire. If all clients of the account bind only as transmitters and need no receipts, set its bind.types to transmitter (and http, if used).", "请在回执过期前，通知客户端团队建立接收连接或修复 Webhook。如果该账号的客户端都只以 transmitter 方式绑定，且不需要回执，请把 bind.types（接入方式）设为 transmitter（使用 HTTP 接口的，再加上 http）。"]
 next.Braked: ["If the pause is no longer needed, resume. The waiting messages are then sent.", "如果不再需要暂停，请恢复发送，等待中的短信随后会发出。"]
 next.DiskFull: ["Free some space, and start the node if it has stopped. Do not delete files in its data directory.", "请释放磁盘空间；如果节点已停止，请重新启动。不要删除数据目录中的文件。"]
 next.DiskSlow: ["Find the program or the limit that slows the disk. If this node leads, run smppctl cluster transfer.", "请查找拖慢磁盘的程序或云盘限速。如果该节点是主节点，请运行 smppctl cluster transfer。"]
