@@ -22,6 +22,7 @@
 //
 //	poll.go            queries the API about accepted messages whose report is overdue
 //	poll_round.go      chooses each second's polls, and shares the budget between urgent and other messages
+//	poll_queue.go      starts the polls of a route with a low rate, so that it delays no other route
 //	due_scan.go        finds the messages for those polls in the store
 //	ask_early.go       queries within the first minute if a route gets no pushed reports
 //	resolve.go         queries the API about uncertain calls, and commits the next step of their messages

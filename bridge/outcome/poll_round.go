@@ -50,6 +50,14 @@ type lane struct {
 	urgent bool
 	order  []stage // the first stage gets the budget first
 	scans  [overdue + 1]dueScan
+	queues map[string]*pollQueue // by route
+}
+
+func (l *lane) queueOf(route string) *pollQueue {
+	if l.queues[route] == nil {
+		l.queues[route] = &pollQueue{}
+	}
+	return l.queues[route]
 }
 
 // A poller queries the provider about messages that have no delivery report. When a message
@@ -69,8 +77,8 @@ func newPoller(o *Outcomes) *poller {
 		pools:    make(map[int]*queryPool),
 		places:   make(map[int]chan struct{}),
 		// If reports are slow, repeated early queries must not displace the polls that would find them.
-		urgent:     lane{urgent: true, order: []stage{after10s, overdue, after30s, after60s}},
-		others:     lane{order: []stage{overdue, after60s, after30s, after10s}},
+		urgent:     lane{urgent: true, order: []stage{after10s, overdue, after30s, after60s}, queues: make(map[string]*pollQueue)},
+		others:     lane{order: []stage{overdue, after60s, after30s, after10s}, queues: make(map[string]*pollQueue)},
 		askedEarly: earlyQueries{latest: make(map[store.Number]earlyQuery)},
 	}
 }
@@ -84,6 +92,11 @@ func (o *Outcomes) poll(ctx context.Context) error {
 
 // wait returns when all queries have ended.
 func (p *poller) wait() {
+	for _, l := range []*lane{&p.urgent, &p.others} {
+		for _, queue := range l.queues {
+			queue.running.Wait()
+		}
+	}
 	for _, pool := range p.pools {
 		pool.wait()
 	}
@@ -100,7 +113,7 @@ func (p *poller) pollOnce(ctx context.Context) {
 	remaining := p.askUrgent(ctx)
 	var allowed []*pollGroup
 	for _, g := range append(p.collect(ctx, &p.others), remaining...) {
-		if o.queries.take(g.route, g.qps()) {
+		if p.hasRoom(&p.others, g) && o.queries.take(g.route, g.qps()) {
 			allowed = append(allowed, g)
 		}
 	}
@@ -109,7 +122,7 @@ func (p *poller) pollOnce(ctx context.Context) {
 		if o.node.Steady().Sub(p.urgentAt) >= pollEvery {
 			p.askUrgent(ctx)
 		}
-		p.start(ctx, g)
+		p.start(ctx, &p.others, g)
 	}
 }
 
@@ -127,6 +140,7 @@ func (p *poller) askUrgent(ctx context.Context) []*pollGroup {
 	for _, g := range p.collect(ctx, &p.urgent) {
 		isEarly := g.messages[0].early
 		switch {
+		case !p.hasRoom(&p.urgent, g):
 		case p.outcomes.queries.takeUrgent(g.route, g.qps(), isEarly):
 			allowed = append(allowed, g)
 		case isEarly:
@@ -136,18 +150,21 @@ func (p *poller) askUrgent(ctx context.Context) []*pollGroup {
 		}
 	}
 	for _, g := range allowed {
-		p.start(ctx, g)
+		p.start(ctx, &p.urgent, g)
 	}
 	p.urgentAt = p.outcomes.node.Steady()
 	return slices.Concat(regular, early)
 }
 
-// start waits for a free place, and starts the query of a group. If the route does not answer, the
-// group is left to a later round.
-func (p *poller) start(ctx context.Context, g *pollGroup) {
-	if !p.outcomes.queries.responsive(g.route) {
-		return
-	}
+// hasRoom reports whether a lane can take a group. A queue that holds a second's budget takes no more.
+func (p *poller) hasRoom(l *lane, g *pollGroup) bool {
+	rate := p.outcomes.queries.rate(g.route, g.qps())
+	return l.queueOf(g.route).accepts(g.queryKey, rate)
+}
+
+// start waits for a free place, and starts the query of a group. If the route may use only a part of
+// its pool, the lane's queue does that. If the route does not answer, the group is left to a later round.
+func (p *poller) start(ctx context.Context, l *lane, g *pollGroup) {
 	job := queryJob{places: p.placesFor(g), ask: func(ctx context.Context, f *findings) error { return p.askGroup(ctx, g, f) }}
 	for i := range g.messages {
 		job.subjects = append(job.subjects, g.messages[i].Number)
@@ -156,7 +173,17 @@ func (p *poller) start(ctx context.Context, g *pollGroup) {
 	if p.pools[size] == nil {
 		p.pools[size] = newQueryPool(p.outcomes, size*jobsPerPlace, size)
 	}
-	p.pools[size].start(ctx, job)
+	pool := p.pools[size]
+	start := func() {
+		if p.outcomes.queries.responsive(g.route) {
+			pool.start(ctx, job)
+		}
+	}
+	if cap(job.places) < size {
+		l.queueOf(g.route).add(queuedPoll{g.queryKey, start})
+		return
+	}
+	start()
 }
 
 // placesFor returns the places for a group's query. Their number follows the route's current rate, so

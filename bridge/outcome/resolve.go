@@ -26,11 +26,11 @@ const (
 type resolver struct {
 	outcomes *Outcomes
 	pool     *queryPool
+	places   chan struct{} // see queryJob
 	batches  *refusedBatches
 
 	// An urgent resolver takes only urgent messages, so that they never wait for the others. It does not
 	// read a long list again and again. Any message that it misses is left to the other resolver.
-	places chan struct{} // see queryJob
 	urgent bool
 	from   store.DueCursor // where its next pass begins
 }
