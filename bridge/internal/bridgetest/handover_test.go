@@ -13,6 +13,7 @@ func TestNewOwnerThatLags(t *testing.T) {
 		const n = 20
 		l.terminal(f.at(1), "any", answersAfter(2*time.Second))
 		l.submitted(f.at(3), "any", n)
+		pass(untilWholeWindow)
 		l.terminal(f.at(2), "any", takesAll)
 		pass(100 * time.Millisecond)
 		f.at(2).hold()

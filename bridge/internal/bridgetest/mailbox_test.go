@@ -215,7 +215,7 @@ func TestLostReceiptsKeepTheirOrder(t *testing.T) {
 		const n = 30
 		r.reported("any", n)
 		lost := r.listen("any", silent)
-		pass(time.Second)
+		pass(untilWholeWindow)
 		if got := len(lost.all()); got != n {
 			t.Fatalf("%d deliver_sm to the first receiver, want %d", got, n)
 		}

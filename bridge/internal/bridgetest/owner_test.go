@@ -27,6 +27,9 @@ func TestReceiptsGoOverAllNodes(t *testing.T) {
 	})
 }
 
+// untilWholeWindow is the time after which a new bind that has not responded gets its whole deliver_window.
+const untilWholeWindow = 1300 * time.Millisecond
+
 // answersAfter returns a callback for a test ESME. The ESME then acknowledges each receipt
 // after the given delay.
 func answersAfter(after time.Duration) func(string) (time.Duration, smpp.Status, bool) {
@@ -47,6 +50,7 @@ func TestNewBindMovesNothingInFlight(t *testing.T) {
 		}
 		l.terminal(f.at(1), "any", answers)
 		l.submitted(f.at(3), "any", n)
+		pass(untilWholeWindow)
 		if got := l.at(f.at(1)); got != n {
 			t.Fatalf("receipts delivered by n1 = %d, want %d", got, n)
 		}
@@ -111,8 +115,12 @@ func TestNewOwnerWaitsForOneThatLags(t *testing.T) {
 func TestUnbindRepeatsNoAcknowledgedReceipt(t *testing.T) {
 	inLedger(t, 3, func(t *testing.T, f *fleet, l *ledger) {
 		const n = 20
-		first := l.terminal(f.at(1), "any", answersAfter(2*time.Second))
+		answerAt := time.Now().Add(4 * time.Second)
+		first := l.terminal(f.at(1), "any", func(string) (time.Duration, smpp.Status, bool) {
+			return time.Until(answerAt), smpp.StatusOK, true
+		})
 		l.submitted(f.at(3), "any", n)
+		pass(untilWholeWindow)
 		l.terminal(f.at(2), "any", takesAll)
 		f.decide(func(_ *member, c store.Command) fate {
 			if _, ok := c.(*store.Delivered); ok {
@@ -120,7 +128,7 @@ func TestUnbindRepeatsNoAcknowledgedReceipt(t *testing.T) {
 			}
 			return applied
 		})
-		pass(2010 * time.Millisecond)
+		pass(time.Until(answerAt) + 10*time.Millisecond)
 		first.unbind()
 		pass(100 * time.Millisecond)
 		l.terminal(f.at(1), "any", takesAll)
