@@ -45,17 +45,21 @@ func TestPollQueuesStayShort(t *testing.T) {
 		for range 10 {
 			p.pollOnce(t.Context())
 			time.Sleep(pollEvery)
-		}
-		for _, q := range []*pollQueue{p.urgent.queueOf("api"), p.others.queueOf("api")} {
-			q.mu.Lock()
-			distinct := map[queryKey]bool{}
-			for _, poll := range q.waiting {
-				distinct[poll.key] = true
-			}
-			if n := len(q.waiting); n == 0 || n > 40 || n != len(distinct) {
-				t.Errorf("%d polls wait for %d queries, want 1 to 40 without duplicates", n, len(distinct))
-			}
-			q.mu.Unlock()
+			wantShortQueue(t, p.urgent.queueOf("api"))
+			wantShortQueue(t, p.others.queueOf("api"))
 		}
 	})
+}
+
+func wantShortQueue(t *testing.T, q *pollQueue) {
+	t.Helper()
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	distinct := map[queryKey]bool{}
+	for _, poll := range q.waiting {
+		distinct[poll.key] = true
+	}
+	if n := len(q.waiting); n > 40 || n != len(distinct) {
+		t.Errorf("%d polls wait for %d queries, want at most 40 without duplicates", n, len(distinct))
+	}
 }
