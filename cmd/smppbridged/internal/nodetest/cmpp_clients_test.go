@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"strings"
 	"testing"
+	"time"
 
 	"smppbridge/bridge/aliyun/aliyunsim"
 	"smppbridge/cmd/internal/cmpp"
@@ -187,6 +188,19 @@ func TestCMPPLongReplyComesTogether(t *testing.T) {
 			list, err := s.Store.Outbox("a", 0, 1)
 			return err == nil && len(list) == 0
 		})
+	})
+}
+
+func TestCMPPLongReplyExceedsTheAdaptiveWindow(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		s := startCMPP(t, []string{`a, incoming: {dest_codes: ["1069"]}`})
+		c := s.login(cmpp.V3, "a")
+		s.replies(Phone, "1069", strings.Repeat("长", 7*67))
+		c.unanswered(1)
+		first := time.Now()
+		c.unanswered(6)
+		Want(t, "delay of the other parts", time.Since(first), time.Duration(0))
+		c.nothingWaits()
 	})
 }
 

@@ -53,7 +53,7 @@ func startBehindSMSC(t *testing.T, qps int, throttle func(string) bool) (*volume
 	if qps > 0 {
 		route += fmt.Sprintf("\n    qps: %d", qps)
 	}
-	policy := strings.Replace(string(volumeSetup{}.policy(t, ln.Addr().String())), "plain: true", route, 1)
+	policy := strings.Replace(string(volumeSetup{withoutSDK: true}.policy(t, ln.Addr().String())), "plain: true", route, 1)
 	s := StartSystem(t, withRoutes(t), func(o *node.Options) {
 		o.Policy = []byte(policy)
 		o.Log = slog.New(slog.DiscardHandler)
