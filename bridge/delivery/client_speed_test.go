@@ -149,7 +149,7 @@ func TestWindowDoesNotHoldBackOtherClients(t *testing.T) {
 		{"ignores 5%", inParallel(ms).except(twentieth, neverResponds), 1500, time.Second},
 		{"slow threads", inParallel(2 * time.Second), 1500, 33 * time.Second},
 		{"slow threads after a fast response", inParallel(2*time.Second).except(first, inParallel(0)), 1500, 53 * time.Second},
-		{"slow threads with rare fast responses", inParallel(2*time.Second).except(hundredth, inParallel(0)), 1500, 53 * time.Second},
+		{"slow threads with rare fast responses", inParallel(2*time.Second).except(hundredth, inParallel(0)), 1500, 33 * time.Second},
 		{"batches of 50", inBatches(50), 1500, 2 * time.Second},
 		{"never responds", neverResponds, 100, 2 * time.Second},
 		{"responds once", habit(neverResponds).except(first, inParallel(0)), 100, 6 * time.Second},
@@ -166,6 +166,21 @@ func TestWindowDoesNotHoldBackOtherClients(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestEachBindHasItsOwnWindow(t *testing.T) {
+	t.Parallel()
+	inRig(t, func(t *testing.T, r *rig) {
+		r.queue("any", 600)
+		slow := r.receiveWith(oneAtATime(150 * ms))
+		defer slow.close()
+		distant := r.receiveWith(inParallel(100 * ms))
+		defer distant.close()
+		pass(4 * time.Second)
+		if left := store.OutboxSize(r.node.Store, "any"); left > 0 {
+			t.Errorf("%d receipts are left, want none", left)
+		}
+	})
 }
 
 func TestClientThatSlowsGetsOneWindowOfRepeats(t *testing.T) {

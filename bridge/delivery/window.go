@@ -16,14 +16,14 @@ const (
 )
 
 // A window limits a bind's deliver_sm in flight to the number that the client responds to within
-// its fastest response time plus maxQueueDelay. The session enforces the upper limit, deliver_window.
+// its baseline plus maxQueueDelay. The session enforces the upper limit, deliver_window.
 // The zero value is the window of a new bind.
 //
 // The place of a deliver_sm is the number in flight when it was sent, including itself.
 // Timeouts do not change the window, because some fast clients ignore a share of their receipts.
 type window struct {
-	size        int // values below minWindow mean minWindow
-	fastest     time.Duration
+	size        int           // values below minWindow mean minWindow
+	baseline    time.Duration // the response time without a queue
 	responded   bool
 	silentSince time.Time // the last response, or a later deliver_sm to the idle bind
 }
@@ -50,16 +50,16 @@ func (w *window) noteSent(place int, now time.Time) {
 
 // noteResponse adapts the window to the response time of a deliver_sm.
 func (w *window) noteResponse(place int, took time.Duration, now time.Time) {
-	// The first places hardly queue, so they show the client's current speed. Without this reset,
+	// The first places hardly queue, so they show the client's current speed. If other places counted,
 	// one fast response would make all responses of a slow, parallel client look late.
 	hardlyQueued := place <= minWindow
-	if !w.responded || hardlyQueued || took < w.fastest {
-		w.fastest = took
+	if !w.responded || hardlyQueued {
+		w.baseline = took
 	}
 	w.responded = true
 	w.silentSince = now
 
-	target := w.fastest + maxQueueDelay
+	target := w.baseline + maxQueueDelay
 	capacity := int(time.Duration(place) * target / max(took, time.Millisecond))
 	if took > target {
 		w.size = capacity

@@ -23,10 +23,10 @@ func TestWindowFollowsResponseTimes(t *testing.T) {
 		{"a timely response does not shrink it", []response{{20, ms}, {1, ms}}, 80},
 		{"a late response shrinks it", []response{{20, 0}, {40, 2000 * ms}}, 20},
 		{"it stays at four", []response{{20, 0}, {5, 9000 * ms}}, 4},
-		{"the fourth place resets the fastest time", []response{{1, 0}, {4, 2000 * ms}, {40, 2000 * ms}}, 60},
+		{"the fourth place resets the baseline", []response{{1, 0}, {4, 2000 * ms}, {40, 2000 * ms}}, 60},
 		{"the fifth place does not", []response{{1, 0}, {5, 2000 * ms}, {40, 2000 * ms}}, 20},
-		{"any place lowers the fastest time", []response{{1, 2000 * ms}, {5, 0}, {40, 2000 * ms}}, 20},
-		{"the first response sets the fastest time", []response{{40, 2000 * ms}}, 60},
+		{"nor does it lower the baseline", []response{{1, 2000 * ms}, {5, 0}, {40, 2000 * ms}}, 60},
+		{"the first response sets the baseline", []response{{40, 2000 * ms}}, 60},
 	} {
 		var w window
 		now := time.Now()
