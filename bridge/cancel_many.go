@@ -114,7 +114,7 @@ func (b *Bridge) selectionMatcher(s *Selection) (func(*store.DueItem) bool, erro
 	switch {
 	case s.Account == "":
 		return nil, fmt.Errorf("no account: %w", ErrBadSelection)
-	case s.Template != "" && pol.Templates[s.Template] == nil:
+	case s.Template != "" && pol.Templates[pol.Doc.CurrentTemplate(s.Template)] == nil:
 		return nil, fmt.Errorf("template %q: %w", s.Template, ErrUnknownName)
 	case s.Route != "" && pol.Routes[s.Route] == nil:
 		return nil, fmt.Errorf("route %q: %w", s.Route, ErrUnknownName)
@@ -151,7 +151,8 @@ func (s *Selection) matches(p *policy.Policy, it *store.DueItem) bool {
 	if err != nil { // the dispatcher will mark this message as rejected
 		return false
 	}
-	return (s.Template == "" || s.Template == t.Code) && (s.Class == "" || s.Class == t.Class) && (s.Route == "" || isOnlyRoute(routes, s.Route))
+	hasTemplate := s.Template == t.Code || s.Template == it.Message.TemplateCode // The stored code can be a former one.
+	return (s.Template == "" || hasTemplate) && (s.Class == "" || s.Class == t.Class) && (s.Route == "" || isOnlyRoute(routes, s.Route))
 }
 
 // isOnlyRoute reports whether routes contains the named route and no other route.

@@ -116,7 +116,8 @@ func (g *overdueGauge) isPaused(m *store.Message) bool {
 	if a == nil || a.DryRun {
 		return false
 	}
-	return pauses.Has(policy.PauseAccount, m.Account) || pauses.Has(policy.PauseTemplate, m.TemplateCode) || pauses.PrefixMode(a, m) != ""
+	t := g.policy.Templates[a.CurrentTemplate(m.TemplateCode)]
+	return pauses.Has(policy.PauseAccount, m.Account) || pauses.PausedCode(t) != "" || pauses.PrefixMode(a, m) != ""
 }
 
 // age finds a queue's first message that can be sent at this time of day. It returns how long

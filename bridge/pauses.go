@@ -92,7 +92,7 @@ func (b *Bridge) checkPause(x *Brake) error {
 	case policy.PauseAccount:
 		known = pol.Accounts[x.Name] != nil
 	case policy.PauseTemplate:
-		known = pol.Templates[x.Name] != nil
+		known = pol.Templates[pol.Doc.CurrentTemplate(x.Name)] != nil
 	case policy.PauseRoute:
 		known = pol.Routes[x.Name] != nil
 	case policy.PausePrefix:

@@ -119,7 +119,7 @@ func (x *waitExplainer) addDetails(list []Wait, m *store.Message) {
 				kind = pauseall.Kind
 			}
 			name := map[string]string{
-				policy.PauseAccount: m.Account, policy.PauseTemplate: t.Code, policy.PauseRoute: w.Route,
+				policy.PauseAccount: m.Account, policy.PauseTemplate: pauses.PausedCode(t), policy.PauseRoute: w.Route,
 				policy.PausePrefix: policy.PrefixName(m.Account, choice.Account.InternationalNumber(m)),
 			}[kind]
 			w.PauseReason = pauseReason(pauses.List, kind, name)
@@ -179,7 +179,7 @@ func (x *waitExplainer) policyWaits(m *store.Message, st *store.Status, at time.
 	if err != nil {
 		return append(list, Wait{Reason: "policy", Detail: "The policy has no account, template or route for the message. It will be rejected."})
 	}
-	if pauses.Has(policy.PauseTemplate, t.Code) {
+	if pauses.PausedCode(t) != "" {
 		list = append(list, Wait{Reason: "template_paused", Detail: "An operator has paused the template."})
 	}
 	if pauses.PrefixMode(choice.Account, m) != "" {

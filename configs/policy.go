@@ -13,6 +13,8 @@ type Policy struct {
 
 	// retired SignNames that clients still submit, each with its replacement; empty = none
 	FormerSignatures []FormerSignature `yaml:"former_signatures" since:"10"`
+	// retired TemplateCodes that queued messages or clients still name, each with its replacement; empty = none
+	FormerTemplates []FormerTemplate `yaml:"former_templates" since:"11"`
 
 	Caps []Cap `yaml:"caps"` // volume limits on accepted messages by phone number prefix, template or account; empty = none
 
@@ -150,6 +152,12 @@ type Receipt struct {
 type FormerSignature struct {
 	Name string `yaml:"name"` // SignName that clients submit, without 【】; it must not be in "signatures"
 	Use  string `yaml:"use"`  // SignName that is sent instead; it must be in "signatures"
+}
+
+// A FormerTemplate is a template that another one has replaced.
+type FormerTemplate struct {
+	Code string `yaml:"code"` // retired TemplateCode; it must not be in "templates"
+	Use  string `yaml:"use"`  // TemplateCode that is sent instead; it must be in "templates", with the same text, approved_text, class and numbers
 }
 
 // A Template is a message template that Alibaba Cloud has approved.

@@ -314,6 +314,13 @@ templates:
       name: {kind: name, max: 20}
       date: {kind: time}
 
+# retired TemplateCodes that queued messages or clients still name, each with its replacement; empty = none
+former_templates:
+  # retired TemplateCode; it must not be in "templates"
+  - code: SMS_190410007
+    # TemplateCode that is sent instead; it must be in "templates", with the same text, approved_text, class and numbers
+    use: SMS_271530003
+
 # traffic classes by name; the four built-in classes always exist
 #
 # The built-in classes follow, with hours added for promotional messages. You can override individual settings or add

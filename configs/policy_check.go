@@ -57,6 +57,7 @@ func (p *Policy) check(c *checker) {
 	for i := 0; i < len(p.Templates) && !c.full(); i++ {
 		pc.checkTemplate(fmt.Sprintf("templates[%d]", i), &p.Templates[i])
 	}
+	pc.checkFormerTemplates()
 	for i := 0; i < len(p.Routes) && !c.full(); i++ {
 		pc.checkRoute(fmt.Sprintf("routes[%d]", i), &p.Routes[i])
 	}
@@ -138,10 +139,12 @@ func (c *policyCheck) checkClass(key, name string) {
 	}
 }
 
+const templateCodeRule = "%s is not a TemplateCode; allowed: SMS_ and 1 to 60 digits, capital letters or \"_\""
+
 func (c *policyCheck) checkTemplate(key string, t *Template) {
 	switch {
 	case !codeShape.MatchString(t.Code):
-		c.addf(key+".code", "%s is not a TemplateCode; allowed: SMS_ and 1 to 60 digits, capital letters or \"_\"", quote(t.Code))
+		c.addf(key+".code", templateCodeRule, quote(t.Code))
 	case c.templates[t.Code] != nil:
 		c.addf(key+".code", "%s is already a template", quote(t.Code))
 	}

@@ -122,7 +122,7 @@ func (r *request) badNumber(p *policy.Policy, s *store.Status) string {
 // mayBeCode reports whether the class or the words of a message suggest a one-time code, which is
 // never resent.
 func mayBeCode(p *policy.Policy, m *store.Message) bool {
-	t := cmp.Or(p.Templates[m.TemplateCode], &policy.Template{})
+	t := cmp.Or(p.Templates[p.Doc.CurrentTemplate(m.TemplateCode)], &policy.Template{})
 	return m.Urgent || kept.MayBeCode(m.Class, p.Classes[m.Class], m.Text+" "+m.Params, t.Text)
 }
 
@@ -176,12 +176,13 @@ func (r *request) cameByHTTP(m store.Message) bool {
 func (e *finalMessage) draft(a *policy.Account, byHTTP bool) (d policy.Draft, err error) {
 	m := &e.message
 	d = policy.Draft{Source: m.Source, Dest: m.Dest, ServiceType: m.ServiceType, DataCoding: m.DataCoding, Text: m.Text, Resends: e.number, Original: m}
-	named := a.VendorTLVs || slices.Contains(slices.Collect(maps.Values(a.DefaultMsgIDs)), m.TemplateCode)
+	code := a.CurrentTemplate(m.TemplateCode)
+	named := a.VendorTLVs || slices.Contains(slices.Collect(maps.Values(a.DefaultMsgIDs)), code)
 	switch {
 	case m.Text == "":
-		d.TemplateCode, d.Params = m.TemplateCode, m.Params
-	case named && a.MayUseTemplate(m.TemplateCode):
-		d.TemplateCode = m.TemplateCode
+		d.TemplateCode, d.Params = code, m.Params
+	case named && a.MayUseTemplate(code):
+		d.TemplateCode = code
 	}
 	if name := ref.FromEcho(m.Echo); a.Webhook != "" && name != "" && !ref.IsTest(name) {
 		d.Wants = store.WantsSuccess | store.WantsFailure

@@ -119,6 +119,7 @@ func (r *request) noteRepeat(n store.Number) error {
 	if a := r.Policy.Load().Accounts[m.Account]; a != nil {
 		// Add the keys that a copy would have under today's policy.
 		m.SignName = a.TemplateSet.CurrentSignature(m.SignName)
+		m.TemplateCode = a.CurrentTemplate(m.TemplateCode)
 		if len(m.Parts) > 0 {
 			_, _ = a.MatchJoined(&m) // Without a match, m keeps its content.
 		}

@@ -110,9 +110,13 @@ func (n *newest) newer(p *plannedMessage) (taken, open bool) {
 		_, first, _ := n.node.Store.Lookup(own)
 		since = first.AcceptedAt
 	}
-	tried, err := n.node.Store.TriedSince(p.Message.Phone, p.template.Code, since)
-	if err != nil {
-		n.node.Log.Warn("cannot look for a newer message", "message_id", p.Number.String(), "err", err)
+	var tried []store.DueItem
+	for _, code := range append([]string{p.template.Code}, p.template.FormerCodes...) {
+		items, err := n.node.Store.TriedSince(p.Message.Phone, code, since)
+		if err != nil {
+			n.node.Log.Warn("cannot look for a newer message", "message_id", p.Number.String(), "err", err)
+		}
+		tried = append(tried, items...)
 	}
 	for i := range tried {
 		if it := &tried[i]; it.Message.Account == p.Message.Account && origin(it) > own {

@@ -246,7 +246,7 @@ func (h *handler) unknownParam(account string, q *request) string {
 	if a == nil {
 		return ""
 	}
-	known, _ := a.TemplateSet.Variables(q.draft.TemplateCode)
+	known, _ := a.TemplateSet.Variables(a.CurrentTemplate(q.draft.TemplateCode))
 	for name := range q.params {
 		if !slices.Contains(known, name) {
 			return name

@@ -88,10 +88,10 @@ func (o *Outcomes) findHeld(ctx context.Context, it *store.DueItem, a *store.Att
 				return found, own, err
 			case s.OutID == a.OutID:
 				own = true
-			case !found.Known && s.Found.Known && mayBeCall(s, m.TemplateCode):
+			case !found.Known && s.Found.Known && mayBeCall(pol, s, m.TemplateCode):
 				found.WithoutOutID = &sent
 				continue
-			case !lost || !carries(s, &m):
+			case !lost || !carries(pol, s, &m):
 				continue
 			}
 			if !found.Final {
@@ -112,6 +112,7 @@ func asSent(pol *policy.Policy, route string, m store.Message) store.Message {
 		// The error is ignored, because a message without a matching template cannot have been sent.
 		_, _ = acct.MatchJoined(&m)
 	}
+	m.TemplateCode = pol.Doc.CurrentTemplate(m.TemplateCode)
 	r, t := pol.Routes[route], pol.Templates[m.TemplateCode]
 	if r != nil && t != nil {
 		m.Params = sentparams.For(r.Kind, &t.Template, m.Params)
@@ -130,8 +131,32 @@ func routesToSearch(pol *policy.Policy, a *store.Attempt) []string {
 }
 
 // carries reports whether an SMS has the template and all parameter values of m.
-func carries(s *provider.SentSMS, m *store.Message) bool {
-	return m.TemplateCode != "" && s.Template == m.TemplateCode && hasValues(s.Content, m)
+func carries(pol *policy.Policy, s *provider.SentSMS, m *store.Message) bool {
+	if m.TemplateCode != "" && sameTemplate(pol, s.Template, m.TemplateCode) {
+		return hasValues(s.Content, m)
+	}
+	// The recovered policy can be older than the replacement of the template.
+	t := pol.Templates[m.TemplateCode]
+	return t != nil && hasText(s.Content, t, m)
+}
+
+// sameTemplate reports whether two codes are equal, or linked by former_templates.
+func sameTemplate(pol *policy.Policy, a, b string) bool {
+	return pol.Doc.CurrentTemplate(a) == pol.Doc.CurrentTemplate(b)
+}
+
+// hasText reports whether an SMS reads exactly like m with the template t, apart from spaces.
+func hasText(content string, t *policy.Template, m *store.Message) bool {
+	var params map[string]string
+	if json.Unmarshal([]byte(m.Params), &params) != nil {
+		return false
+	}
+	var pairs []string
+	for name, value := range params {
+		pairs = append(pairs, "${"+name+"}", value)
+	}
+	text := "【" + m.SignName + "】" + strings.NewReplacer(pairs...).Replace(t.Approved())
+	return withoutSpaces(content) == withoutSpaces(text)
 }
 
 // hasValues reports whether a text has all known parameter values of m. Spaces are ignored, because

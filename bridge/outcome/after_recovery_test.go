@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"testing"
 
+	"smppbridge/bridge/policy"
 	"smppbridge/bridge/provider"
 	"smppbridge/store"
 )
@@ -23,10 +24,33 @@ func TestCarries(t *testing.T) {
 		{"U", `{"a":"one"}`, "one", false},
 	} {
 		s := provider.SentSMS{Template: "T", Content: tt.content}
-		if got := carries(&s, &store.Message{TemplateCode: tt.template, Params: tt.params}); got != tt.want {
+		if got := carries(new(policy.Policy), &s, &store.Message{TemplateCode: tt.template, Params: tt.params}); got != tt.want {
 			t.Errorf("case %d %s: carries() = %t, want %t", i, fmt.Sprint(tt), got, tt.want)
 		}
 	}
+}
+
+func TestCarriesAcrossAReplacement(t *testing.T) {
+	inRig(t, "SMS_1 replaces SMS_0", func(t *testing.T, r *rig) {
+		for _, tt := range []struct {
+			stored, listed, content string
+			want                    bool
+		}{
+			{"SMS_0", "SMS_1", "x", true},
+			{"SMS_0", "SMS_0", "x", true},
+			{"SMS_1", "SMS_0", "x", true},
+			{"SMS_0", "SMS_1", "y", false},
+			// The recovered policy does not know SMS_9 yet.
+			{"SMS_1", "SMS_9", "【测试】知x", true},
+			{"SMS_1", "SMS_9", "【测试】未知x", false},
+			{"SMS_1", "SMS_9", "【别家】知x", false},
+		} {
+			m := asSent(r.pol, "api", store.Message{SignName: "测试", TemplateCode: tt.stored, Params: `{"content":"x"}`})
+			if got := carries(r.pol, &provider.SentSMS{Template: tt.listed, Content: tt.content}, &m); got != tt.want {
+				t.Errorf("%+v: got %t", tt, got)
+			}
+		}
+	})
 }
 
 func TestHeldMessageAwaitsItsReport(t *testing.T) {
@@ -94,6 +118,7 @@ func TestRowMayBeAHeldMessage(t *testing.T) {
 	}{
 		{name: "it has no OutId", row: provider.SentSMS{Template: "SMS_1", Found: known}, want: true},
 		{name: "it has neither an OutId nor a template", row: provider.SentSMS{Found: known}, want: true},
+		{name: "it has a former code", row: provider.SentSMS{Template: "SMS_0", Found: known}, want: true},
 		{name: "it has another template", row: provider.SentSMS{Template: "SMS_2", Found: known}},
 		{name: "it has another program's OutId", row: provider.SentSMS{OutID: "foreign", Template: "SMS_1", Found: known}},
 		{name: "it shows no sent SMS", row: provider.SentSMS{Template: "SMS_1"}},
@@ -114,7 +139,7 @@ func TestRowMayBeAHeldMessage(t *testing.T) {
 }
 
 func TestCallWithAnUnknownTemplateFitsEveryRow(t *testing.T) {
-	if !mayBeCall(&provider.SentSMS{Template: "SMS_1"}, "") {
+	if !mayBeCall(new(policy.Policy), &provider.SentSMS{Template: "SMS_1"}, "") {
 		t.Error("mayBeCall = false, want true")
 	}
 }

@@ -38,7 +38,7 @@ func (o *Outcomes) findAttempt(ctx context.Context, pol *policy.Policy, a *store
 
 // findAmong looks for an attempt that none of the given rows names.
 func (o *Outcomes) findAmong(ctx context.Context, pol *policy.Policy, a *store.Attempt, phone string, rows []provider.SentSMS) (provider.Found, error) {
-	if !slices.ContainsFunc(rows, func(s provider.SentSMS) bool { return mayBeCall(&s, a.Template) }) {
+	if !slices.ContainsFunc(rows, func(s provider.SentSMS) bool { return mayBeCall(pol, &s, a.Template) }) {
 		return provider.Found{}, nil
 	}
 	if a.BizID != "" && o.byBizID != nil {
@@ -67,7 +67,7 @@ func (o *Outcomes) askUncertain(ctx context.Context, pol *policy.Policy, q *quer
 		isOlder := known && s.MinAge > callAge+olderThanCall
 		// A gateway with the node's wrong clock makes our own row seem older.
 		isConfirmed := q.found.ListsOutIDs || showsOtherValues(&s, &m)
-		return mayBeCall(&s, a.Template) && !(isOlder && isConfirmed)
+		return mayBeCall(pol, &s, a.Template) && !(isOlder && isConfirmed)
 	}
 	if !slices.ContainsFunc(*q.found.WithoutOutID, mayBeOurs) {
 		q.found.WithoutOutID = nil
@@ -81,6 +81,6 @@ func showsOtherValues(s *provider.SentSMS, m *store.Message) bool {
 
 // mayBeCall reports whether a row lacks an OutId, and can stem from a call with the given
 // template. An unknown template fits every other.
-func mayBeCall(s *provider.SentSMS, template string) bool {
-	return s.OutID == "" && (s.Template == "" || template == "" || s.Template == template)
+func mayBeCall(pol *policy.Policy, s *provider.SentSMS, template string) bool {
+	return s.OutID == "" && (s.Template == "" || template == "" || sameTemplate(pol, s.Template, template))
 }

@@ -138,11 +138,7 @@ func (o *Outcomes) askSample(ctx context.Context, pol *policy.Policy, route stri
 		if acct == nil || !acct.MayUseRoute(route) || ctx.Err() != nil {
 			continue
 		}
-		if m.TemplateCode == "" {
-			// Fill in the template. The error is ignored, because a message without a matching
-			// template cannot have been sent.
-			_, _ = acct.MatchJoined(&m)
-		}
+		m = asSent(pol, route, m)
 		g.Go(func() error {
 			o.queries.spend(route, queryQPS(pol, route))
 			sent, err := o.sender.Sent(ctx, route, m.Phone, since, time.Time{})
@@ -153,7 +149,7 @@ func (o *Outcomes) askSample(ctx context.Context, pol *policy.Policy, route stri
 				switch id, err := store.SkippedAttempt(o.node.Store, sent[j].OutID); {
 				case err != nil:
 					return err
-				case id != 0 && carries(&sent[j], &m):
+				case id != 0 && carries(pol, &sent[j], &m):
 					found(id)
 				}
 			}

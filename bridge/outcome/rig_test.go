@@ -27,6 +27,7 @@ templates:
   - {code: SMS_1, class: resent, text: "知${content}"}
   - {code: SMS_2, class: reported, text: "报${content}"}
   - {code: SMS_3, class: code, text: "码${content}"}
+former_templates: [{code: SMS_0, use: SMS_1}]
 routes:
   - {name: api, endpoint: "127.0.0.1:1", query_qps: 20}
   - {name: centre, kind: smpp, endpoint: "127.0.0.1:2", credentials: centre}

@@ -27,6 +27,7 @@ type Account struct {
 	// These fields are used for template matching.
 	TemplateSet    *template.Set        // all templates of the policy
 	templateByCode map[string]*Template // the same templates, with the rules of their classes
+	doc            *configs.Policy      // for its former templates
 	matchOptions   template.Options     // limits matching to the account's templates and SMS signatures (sender names)
 	// fallback is the template for texts that match no other template. If fallback is nil, such
 	// texts are refused.
@@ -93,6 +94,7 @@ func (p *Policy) newAccount(c *configs.Account, doc *configs.Policy) (a *Account
 		Shape:          shape,
 		matchOptions:   template.Options{Sign: c.SignName},
 		templateByCode: p.Templates,
+		doc:            doc,
 		TemplateSet:    p.templateSet,
 		shortening:     p.shortening,
 		maxText:        p.maxText,

@@ -34,7 +34,7 @@ func (c *Current) MaySubmit(a *Account, msg *store.Message, m *smpp.SubmitSM, no
 	} else if err != nil {
 		return 0, err
 	}
-	if err = c.checkPause(PauseTemplate, msg.TemplateCode); err != nil {
+	if err = c.checkPause(PauseTemplate, c.pausedCode(a, msg)); err != nil {
 		return 0, err
 	}
 	if err = c.checkOptOut(a, msg, a.namesTemplate(m)); err != nil {
@@ -74,7 +74,7 @@ func (c *Current) MaySubmitDraft(a *Account, msg *store.Message, d *Draft, now t
 	}
 	d.setRef(msg, now)
 	inheritDigest(msg, d.Original)
-	if err = cmp.Or(c.pauseError(PauseAccount, a.SystemID), c.pauseError(PauseTemplate, msg.TemplateCode),
+	if err = cmp.Or(c.pauseError(PauseAccount, a.SystemID), c.pauseError(PauseTemplate, c.pausedCode(a, msg)),
 		c.optOutError(a, msg, d.TemplateCode != ""), c.destinationError(a, msg), a.checkBudget(msg, now)); err != nil {
 		return 0, err
 	}
@@ -125,7 +125,7 @@ func (c *Current) MaySend(p *Policy, m *store.Message, s *store.Status, now time
 		return nil, RouteChoice{}, &End{store.EndRejected, errCodeOptedOut}
 	}
 	pauses := c.paused.Load()
-	routes.paused = pauses.Has(PauseTemplate, t.Code) || pauses.PrefixMode(routes.Account, m) != ""
+	routes.paused = pauses.PausedCode(t) != "" || pauses.PrefixMode(routes.Account, m) != ""
 	return t, routes, nil
 }
 
@@ -171,7 +171,8 @@ var (
 )
 
 // TemplateAndRoutes returns the template and the routes of a message. For a long message, it
-// matches the joined text and stores the result in m. It also replaces a former signature in m.
+// matches the joined text and stores the result in m. It also replaces a former signature or
+// template in m.
 func (p *Policy) TemplateAndRoutes(m *store.Message) (*Template, RouteChoice, error) {
 	a := p.Accounts[m.Account]
 	if a == nil {
@@ -182,6 +183,9 @@ func (p *Policy) TemplateAndRoutes(m *store.Message) (*Template, RouteChoice, er
 			return nil, RouteChoice{}, errSignName
 		}
 		m.SignName = sign
+	}
+	if err := a.replaceFormerTemplate(m); err != nil {
+		return nil, RouteChoice{}, err
 	}
 	t := p.Templates[m.TemplateCode]
 	if m.Params == "" {
@@ -221,7 +225,7 @@ func (p *Policy) ClassOf(m store.Message) configs.Class {
 			return t.ClassRules
 		}
 	}
-	if t := p.Templates[m.TemplateCode]; t != nil {
+	if t := p.Templates[p.Doc.CurrentTemplate(m.TemplateCode)]; t != nil {
 		class := t.ClassRules
 		if m.AvoidCompany != "" {
 			// This message is itself a copy that goes through a second provider. Such a copy is

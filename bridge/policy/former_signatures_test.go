@@ -15,11 +15,14 @@ former_signatures: [{name: 旧名, use: 新名}, {name: 更旧, use: 新名}]
 templates:
   - {code: SMS_1, class: notice, text: "${name}已发货。"}
   - {code: SMS_2, class: notice, text: "【告警】${name}已满。"}
+former_templates: [{code: SMS_0, use: SMS_1}]
 routes:
   - {name: main, endpoint: "127.0.0.1:1", signatures: [新名, 别家]}
 accounts:
   - {system_id: shop, password_hash: "HASH", sign_name: 别家}
   - {system_id: other, password_hash: "HASH", sign_name: 别家, signatures: [别家]}
+  - {system_id: alarms, password_hash: "HASH", sign_name: 别家, signatures: [别家], templates: [SMS_2]}
+  - {system_id: lenient, password_hash: "HASH", sign_name: 别家, signatures: [别家], templates: [SMS_2], fallback_template: SMS_1}
 `
 
 func compileFormer(t *testing.T) *Policy {

@@ -155,7 +155,7 @@ func (p *Policy) signedWith(sent []store.SentMessage, sign string) []store.SentM
 // the template if possible. Message.Class is less reliable, because a multipart message is
 // stored before its class is known.
 func (p *Policy) classOfSent(s *store.SentMessage) string {
-	if t := p.Templates[s.Template]; t != nil {
+	if t := p.Templates[p.Doc.CurrentTemplate(s.Template)]; t != nil {
 		return t.Class
 	}
 	return s.Message.Class

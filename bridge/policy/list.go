@@ -44,7 +44,7 @@ func (c *Current) NewList(a *Account, d *Draft, now time.Time) *List {
 		if err := a.fillDraft(msg, d, to, now); err != nil {
 			return err
 		}
-		return cmp.Or(c.checkPause(PauseTemplate, msg.TemplateCode), a.checkBudget(msg, now))
+		return cmp.Or(c.checkPause(PauseTemplate, c.pausedCode(a, msg)), a.checkBudget(msg, now))
 	}
 	if l.err = l.fill(&l.content, destination{}); l.err != nil {
 		c.ReportRefusedText(a.SystemID, l.err)
@@ -85,7 +85,7 @@ func (c *Current) fillMulti(a *Account, content *store.Message, m *smpp.SubmitSM
 	if err := a.checkBudget(content, now); err != nil {
 		return err
 	}
-	return c.checkPause(PauseTemplate, content.TemplateCode)
+	return c.checkPause(PauseTemplate, c.pausedCode(a, content))
 }
 
 // MaySubmitTo overwrites msg with the message for one destination. It returns the caps that

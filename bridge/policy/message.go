@@ -143,7 +143,7 @@ func (a *Account) setDestination(msg *store.Message, to store.Address, scheduled
 		}
 	}
 	if a.Dedupe > 0 {
-		msg.Digest, msg.DedupeFor = dedupeDigest(msg, scheduled), a.Dedupe.Std().Milliseconds()
+		msg.Digest, msg.DedupeFor = a.digestOf(msg, scheduled), a.Dedupe.Std().Milliseconds()
 		if msg.Segment.Total > 0 && a.clusterVersion() >= store.WholeTextVersion {
 			msg.Params = scheduled // for the digest of the whole text
 		}
@@ -283,7 +283,7 @@ func (a *Account) MatchJoined(m *store.Message) (*Template, error) {
 	if err != nil {
 		return nil, err
 	}
-	return a.fillFromDecoded(m, text, m.Text, namedContent{code: m.TemplateCode, sign: m.SignName, to: a.storedDestination(m)})
+	return a.fillFromDecoded(m, text, m.Text, namedContent{code: a.CurrentTemplate(m.TemplateCode), sign: m.SignName, to: a.storedDestination(m)})
 }
 
 // A Draft is a send request from a source other than SMPP. It always holds a complete message.
@@ -320,7 +320,7 @@ func (a *Account) fillDraft(msg *store.Message, d *Draft, to destination, now ti
 	*msg = store.Message{Account: a.SystemID, Source: d.Source, ServiceType: d.ServiceType, DataCoding: d.DataCoding,
 		Wants: d.Wants, Resends: d.Resends, KeepText: a.KeepTexts, PolicyVersion: a.Version, Shape: a.Shape}
 	var t *Template
-	n := namedContent{code: d.TemplateCode, sign: d.SignName, to: to}
+	n := namedContent{code: a.CurrentTemplate(d.TemplateCode), sign: d.SignName, to: to}
 	switch {
 	case n.code != "" && !a.MayUseTemplate(n.code):
 		err = &smpp.StatusError{Status: smpp.StatusInvOptParamVal, Err: errTemplateCode}

@@ -20,6 +20,7 @@ type Template struct {
 	ClassRules     configs.Class  // settings of the template's class
 	AllowedNumbers AllowedNumbers // allowed destinations
 	PhoneLimits    []store.Rule   // optional limits per phone number
+	FormerCodes    []string       // the templates that this one replaces
 	hours          configs.Hours  // sending hours
 	promotion      bool           // true for marketing messages, which Alibaba Cloud rejects at night
 	shortens       bool           // true if a variable has the key "shorten"
@@ -137,7 +138,7 @@ func (p *Policy) addTemplates(doc *configs.Policy) error {
 			return fmt.Errorf("class %s: %w", t.Class, err)
 		}
 		a := &Template{Template: t, ClassRules: class, AllowedNumbers: allowedNumbers(&t, &class), hours: hours,
-			promotion: doc.IsPromotion(&t)}
+			promotion: doc.IsPromotion(&t), FormerCodes: doc.FormerCodes(t.Code)}
 		if t.PhoneLimit == nil || *t.PhoneLimit {
 			a.PhoneLimits = phoneRules(class)
 		}

@@ -103,7 +103,7 @@ func (a *Account) isMainland(m *store.Message) bool {
 	if mainland, certain := storedAsMainland(m); certain {
 		return mainland
 	}
-	if t := a.templateByCode[m.TemplateCode]; t != nil {
+	if t := a.templateByCode[a.CurrentTemplate(m.TemplateCode)]; t != nil {
 		return t.AllowedNumbers != numbersInternational
 	}
 	_, mainland, _ := a.readAddress(m.Dest) // an invalid address counts as not mainland

@@ -76,7 +76,7 @@ func (c *Current) recallEvidence(p *Policy) {
 	for _, n := range numbers {
 		m, _, err := c.node.Store.Lookup(n)
 		if a := p.Accounts[m.Account]; err == nil && a != nil && a.formOf(m.Dest) != formAmbiguous {
-			a.LearnTON(m.Dest, m.TemplateCode)
+			a.LearnTON(m.Dest, a.CurrentTemplate(m.TemplateCode))
 		}
 	}
 }

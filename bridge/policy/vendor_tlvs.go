@@ -96,7 +96,7 @@ func (a *Account) readNamedContent(m *smpp.SubmitSM) (n namedContent, err error)
 		if n.code != "" {
 			return namedContent{}, &smpp.StatusError{Status: smpp.StatusOptParNotAllwd, Err: errTwoNames}
 		}
-		n.code = strings.TrimSuffix(code, "\x00")
+		n.code = a.CurrentTemplate(strings.TrimSuffix(code, "\x00"))
 		if !a.MayUseTemplate(n.code) {
 			return namedContent{}, &smpp.StatusError{Status: smpp.StatusInvOptParamVal, Err: errTemplateCode}
 		}

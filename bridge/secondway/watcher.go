@@ -119,6 +119,9 @@ func scanCodes(p *policy.Policy, now time.Time) store.AttemptScan {
 	for code, t := range p.Templates {
 		if t.Class == configs.ClassOTP || t.ClassRules.Urgent {
 			scan.Templates[code] = true
+			for _, former := range t.FormerCodes {
+				scan.Templates[former] = true
+			}
 		}
 	}
 	return scan

@@ -35,6 +35,7 @@ type message struct {
 	givenSign string // sign, before the policy's former_signatures were applied
 	ownSign   bool   // the client has named it
 	template  string
+	givenCode string          // template, before the policy's former_templates were applied
 	matchedBy *policy.Account // the rules that gave the template, if the state has none
 
 	ending    store.Ending // 0 while it is open
@@ -60,7 +61,8 @@ func newMessage(it *store.DueItem) *message {
 func (m *message) isStale(rules *policy.Account) bool {
 	otherRules := m.matchedBy != nil && m.matchedBy != rules
 	otherSignature := m.sign != rules.TemplateSet.CurrentSignature(m.givenSign)
-	return !m.purged && (!m.settled || otherRules || otherSignature)
+	otherTemplate := m.template != rules.CurrentTemplate(m.givenCode)
+	return !m.purged && (!m.settled || otherRules || otherSignature || otherTemplate)
 }
 
 // describe fills in all that can change while a message is open, or with the policy.
@@ -88,14 +90,16 @@ func (l *List) describe(m *message, rules *policy.Account, stored *store.Message
 	}
 	m.givenSign = strings.Clone(m.sign)
 	m.sign = rules.TemplateSet.CurrentSignature(m.givenSign)
-	m.keys, m.template = [2]uint64{}, strings.Clone(matched.TemplateCode)
+	m.givenCode = strings.Clone(matched.TemplateCode)
+	m.template = rules.CurrentTemplate(m.givenCode)
+	m.keys = [2]uint64{}
 	if text != "" {
 		m.keys[0] = maphash.String(l.seed, text)
 	}
 	if matched.Params != "" {
 		// A long text does not store the sign_name under which it was sent, so today's stands for it.
 		sign := rules.TemplateSet.CurrentSignature(matched.SignName)
-		m.keys[1] = maphash.Comparable(l.seed, [...]string{sign, matched.TemplateCode, matched.Params})
+		m.keys[1] = maphash.Comparable(l.seed, [...]string{sign, m.template, matched.Params})
 	}
 }
 

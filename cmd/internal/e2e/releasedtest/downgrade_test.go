@@ -232,7 +232,7 @@ func (n *node) applyPolicy(policy string) {
 
 func (s *stored) wantNewKeyRefused() {
 	s.t.Helper()
-	daemontest.WriteFile(s.t, s.path("changed.yaml"), s.policy+"former_signatures: []\n")
+	daemontest.WriteFile(s.t, s.path("changed.yaml"), s.policy+"former_templates: []\n")
 	out, err := s.build.command("smppctl", "policy", "apply", s.path("changed.yaml"), "--yes", "--http", s.http).CombinedOutput()
 	if err == nil || !strings.Contains(string(out), "cluster.hold_version") {
 		s.t.Fatalf("policy apply with a new key ended with %v, want a refusal that names cluster.hold_version:\n%s", err, out)

@@ -37,6 +37,7 @@
 '%s is already limited above': '上面已有周期为 %s 的限制'
 '%s is also in signatures; remove it from one of the two lists': '%s 也在 signatures 中，请从其中一个列表删除'
 '%s is itself a former signature; allowed: a name in signatures': '%s 本身也是旧签名，应填写 signatures 中的签名'
+'%s is also in templates; remove it from one of the two lists': '%s 也在 templates 中，请从其中一个列表删除'
 '%s is already listed': '%s 已经列出过'
 '%s is also the account of route %s, which has another kind; use separate credentials and account names': '%s 也是通道 %s 的云账号，但两者的 kind 不同；请分别使用不同的密钥和云账号名称'
 '%s is an IPv4 address inside IPv6; write it as IPv4': '%s 是写成 IPv6 形式的 IPv4 地址，请直接写 IPv4 地址'

@@ -1,0 +1,49 @@
+package configs
+
+import "fmt"
+
+// CurrentTemplate returns the replacement of a former template, and any other code unchanged.
+// p may be nil.
+func (p *Policy) CurrentTemplate(code string) string {
+	if p == nil {
+		return code
+	}
+	for _, former := range p.FormerTemplates {
+		if former.Code == code {
+			return former.Use
+		}
+	}
+	return code
+}
+
+// FormerCodes returns the codes that a template replaces, in the document's order.
+func (p *Policy) FormerCodes(code string) (codes []string) {
+	for _, former := range p.FormerTemplates {
+		if former.Use == code {
+			codes = append(codes, former.Code)
+		}
+	}
+	return codes
+}
+
+func (c *policyCheck) checkFormerTemplates() {
+	seen := map[string]bool{}
+	for i, former := range c.FormerTemplates {
+		key := fmt.Sprintf("former_templates[%d]", i)
+		switch {
+		case c.full():
+			return
+		case !codeShape.MatchString(former.Code):
+			c.addf(key+".code", templateCodeRule, quote(former.Code))
+		case c.templates[former.Code] != nil:
+			c.addf(key+".code", "%s is also in templates; remove it from one of the two lists", quote(former.Code))
+		case seen[former.Code]:
+			c.addf(key+".code", "%s is already in the list", quote(former.Code))
+		}
+		seen[former.Code] = true
+
+		if c.templates[former.Use] == nil {
+			c.addf(key+".use", "%s is not a template of this policy", quote(former.Use))
+		}
+	}
+}
