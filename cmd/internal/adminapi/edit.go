@@ -67,7 +67,20 @@ type AccountChange struct {
 type AccountRemoval struct{ EditOptions }
 
 // TemplateRemoval is the body of POST /v1/templates/{code}/remove. EndWaiting has no effect.
-type TemplateRemoval struct{ EditOptions }
+type TemplateRemoval struct {
+	// Use is the TemplateCode that takes over the queued messages and the callers, or "auto". The
+	// default is no replacement.
+	Use string `json:"use,omitempty"`
+	EditOptions
+}
+
+// RemovalPreviewDays is the period for which a preview counts a template's messages. It is long
+// enough to show a template that is used once a month.
+const RemovalPreviewDays = 35
+
+// UseSuccessor is a value of TemplateRemoval.Use. If the provider has withdrawn the template, it
+// selects an approved one with the same wording.
+const UseSuccessor = "auto"
 
 // These are the values of AccountPassword.Step.
 const (
@@ -164,6 +177,9 @@ type PolicyEdit struct {
 	// A new signature has a Name too. These accounts may use it.
 	Accounts []string `json:"accounts,omitempty"`
 	Replaced string   `json:"replaced,omitempty"` // the signature that it replaces
+
+	// Successor is the TemplateCode that replaces a removed template.
+	Successor string `json:"successor,omitempty"`
 }
 
 // An EditRefusal is the response to a refused edit.

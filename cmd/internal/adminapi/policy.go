@@ -46,6 +46,7 @@ const (
 	CommandPasswordFinish   = "account.password.finish" // account
 	CommandTemplateAdd      = "template.add"            // TemplateCode
 	CommandTemplateRemove   = "template.remove"         // TemplateCode
+	CommandTemplateReplace  = "template.replace"        // the former and the new TemplateCode
 	CommandTemplateShorten  = "template.shorten"        // TemplateCode
 	CommandSignatureAdd     = "signature.add"           // SignName
 	CommandSignatureReplace = "signature.replace"       // the former and the new SignName

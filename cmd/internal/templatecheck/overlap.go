@@ -52,6 +52,11 @@ func Hidden(p *configs.Policy, code string) (list []adminapi.HiddenTemplate) {
 
 var variable = regexp.MustCompile(`\$\{[^}]*\}`)
 
+// SameWording reports whether two texts of templates differ at most in the names of their variables.
+func SameWording(a, b string) bool {
+	return slices.Equal(variable.Split(strings.TrimSpace(a), -1), variable.Split(strings.TrimSpace(b), -1))
+}
+
 // withFixedTextOf returns the templates with the same fixed text as the given one. No others can
 // hide each other, so a large policy need not be compiled.
 func withFixedTextOf(p *configs.Policy, code string) (list []configs.Template) {

@@ -12,6 +12,7 @@ history.account.password.again: ["account password {1} --again", "重新生成�
 history.account.password.finish: ["account password {1} --finish", "停用账号 {1} 的旧密码"]
 history.template.add: ["template add {1}", "添加模板 {1}"]
 history.template.shorten: ["template shorten {1}", "修改模板 {1} 的截短设置"]
+history.template.replace: ["template remove {1} --use {2}", "将模板 {1} 更换为 {2}"]
 history.template.remove: ["template remove {1}", "删除模板 {1}"]
 history.signature.replace: ["signature replace {1} {2}", "将签名【{1}】更换为【{2}】"]
 history.signature.add: ["signature add {1}", "添加签名【{1}】"]

@@ -45,6 +45,11 @@ func usedBy(p *configs.Policy, list []configs.Account) *configs.Policy {
 			part.Templates = append(part.Templates, t)
 		}
 	}
+	for _, former := range p.FormerTemplates {
+		if slices.ContainsFunc(part.Templates, func(t configs.Template) bool { return t.Code == former.Use }) {
+			part.FormerTemplates = append(part.FormerTemplates, former)
+		}
+	}
 	for _, name := range p.Signatures {
 		if slices.ContainsFunc(list, func(a configs.Account) bool { return allows(a.Signatures, name) }) {
 			part.Signatures = append(part.Signatures, name)
@@ -58,7 +63,11 @@ type knownTemplates map[string]bool
 
 func (s *Server) templatesOf(r request) knownTemplates {
 	known := knownTemplates{}
-	for _, t := range s.policyOf(r).Templates {
+	p := s.policyOf(r)
+	for _, former := range p.FormerTemplates {
+		known[former.Code] = true
+	}
+	for _, t := range p.Templates {
 		known[t.Code] = true
 	}
 	return known

@@ -198,7 +198,7 @@ func (s *Server) explain(r request, req adminapi.ExplainRequest) (any, error) {
 		return nil, err
 	case req.Messages == nil && req.Template != "", req.Messages != nil && req.Account == "":
 		return nil, badRequest(`"template" requires "messages", and "messages" requires "account"`)
-	case req.Template != "" && !x.Account().MayUseTemplate(req.Template):
+	case req.Template != "" && !x.Account().MayUseTemplate(x.Account().CurrentTemplate(req.Template)):
 		return nil, adminapi.Refuse(http.StatusNotFound, "the account has no such template")
 	case req.Messages != nil:
 		preview := previewMessages(x, &req)
@@ -222,7 +222,7 @@ func (s *Server) explain(r request, req adminapi.ExplainRequest) (any, error) {
 func previewMessages(x *policy.Explainer, req *adminapi.ExplainRequest) adminapi.Preview {
 	a := x.Account()
 	p := adminapi.Preview{CountryCode: a.CountryCode, Messages: make([]adminapi.MessagePreview, len(req.Messages))}
-	p.Variables, _ = a.TemplateSet.Variables(req.Template)
+	p.Variables, _ = a.TemplateSet.Variables(a.CurrentTemplate(req.Template))
 	for i, m := range req.Messages {
 		d := policy.Draft{Dest: store.Address{Addr: m.Phone}, Text: m.Text, TemplateCode: req.Template, SignName: req.SignName}
 		if m.Params != nil {

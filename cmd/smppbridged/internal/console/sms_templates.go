@@ -71,7 +71,7 @@ func showTemplates(r *request, fault formFault) error {
 		own := approvals[t.Code]
 		v.Rows = append(v.Rows, &rankedRow{
 			Name: t.Code, Title: templateName(own), Text: t.Text, approvedText: t.ApprovedText,
-			Status: templateStatus(t, pauses[t.Code], own),
+			Status: templateStatus(t, pauses[pausedCode(t, pauses)], own),
 		})
 	}
 	v.rank(r, adminapi.KindTemplate, r.lastHour(journal.Filter{}), v.Problems.plain(), maxRankedRows)
@@ -241,7 +241,7 @@ func templatePage(r *request) error {
 	t, err := adminapi.GetTemplate.Call(r.Context(), shared{r, statusInterval}, adminapi.Empty{}, nil, code)
 	v := templateView{Template: t}
 	if statusOf(err) == http.StatusNotFound {
-		return r.refuse(http.StatusNotFound, "template.unknown", code)
+		return showRemovedTemplate(r, code)
 	} else if err != nil {
 		return err
 	}
@@ -250,7 +250,9 @@ func templatePage(r *request) error {
 		return err
 	}
 	pauses, err := pausesOf(r, policy.PauseTemplate)
-	v.Paused, v.PauseError, v.Pause = pauses[code], err, newPausePanel(r, policy.PauseTemplate, code, pauses[code])
+	paused := pausedCode(t, pauses)
+	v.Paused, v.PauseError = pauses[paused], err
+	v.Pause = newPausePanel(r, policy.PauseTemplate, paused, v.Paused)
 	v.Approvals, v.Problems = approvals[code], r.problems().about(adminapi.KindTemplate, code)
 	v.Today, v.Traffic = newShareChart(r, code), r.traffic(when, journal.Filter{Template: code})
 	v.PhoneTexts = phoneTexts(t, v.Approvals)
@@ -266,6 +268,9 @@ func templatePage(r *request) error {
 	v.Variables = r.linkTo(variablesURL(code, ""), "variables.label")
 	v.Hidden = r.hiddenTemplates(code)
 	v.Verdict, v.Problems = r.judge(v.Problems, v.answer(r))
+	if isUnapproved(v.Approvals) && r.mayOpen(removalURL(code)) {
+		v.Verdict.Button = new(r.replacementLink(code))
+	}
 	return r.render(page{Template: "sms_template.html", Title: title, Refresh: everyMinute, View: v})
 }
 

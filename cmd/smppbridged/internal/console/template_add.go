@@ -67,9 +67,10 @@ func showNewTemplate(r *request, fault formFault) error {
 	for _, id := range plan.Template.Accounts {
 		having[id] = true
 	}
+	ticked := append(r.URL.Query()["account"], r.PostForm["account"]...)
 	for _, id := range slices.Sorted(slices.Values(names["account"])) {
 		if !having[id] {
-			f.Others = append(f.Others, option{Value: id, Selected: slices.Contains(r.PostForm["account"], id)})
+			f.Others = append(f.Others, option{Value: id, Selected: slices.Contains(ticked, id)})
 		}
 	}
 	return r.render(page{Template: "template_add.html", Title: r.t("unused.add_title", code), Status: fault.Status, View: f})
@@ -91,5 +92,6 @@ func addTemplate(r *request) error {
 	if len(done.Hidden) > 0 {
 		v.Heading = r.t("hidden.added", code)
 	}
+	v.Links = append(r.replaceableBy(done.Template), v.Links...)
 	return showTemplatesAdded(r, v, done.Template.Accounts...)
 }

@@ -3,6 +3,8 @@ package console
 import (
 	"cmp"
 	"net/http"
+	"net/url"
+	"slices"
 
 	"smppbridge/bridge/policy"
 	"smppbridge/cmd/internal/adminapi"
@@ -11,33 +13,36 @@ import (
 	"smppbridge/store/journal"
 )
 
-// recentDays is long enough to show a template that is used once a month.
-const recentDays = 35
-
 func removalURL(code string) string { return templateURL(code) + "/remove" }
 
 type templateRemovalView struct {
 	adminapi.Template
-	URL      string
-	Days     int
-	Use      ranking // the accounts that may use the template
-	Plan     adminapi.PolicyEdit
-	Changes  policyDiff
-	Hidden   []adminapi.HiddenTemplate
-	Possible bool
-	Fault    formFault
+	URL       string
+	Days      int
+	Use       ranking // the accounts that may use the template
+	Plan      adminapi.PolicyEdit
+	Changes   policyDiff
+	Hidden    []adminapi.HiddenTemplate
+	Possible  bool
+	Heading   string
+	Replacing bool // the template has a successor, or needs one
+	Add       link // makes the successor available
+	Fault     formFault
 }
 
 func templateRemovalPage(r *request) error { return showTemplateRemoval(r, formFault{}) }
 
 func showTemplateRemoval(r *request, fault formFault) error {
 	code := r.PathValue("code")
-	v := templateRemovalView{URL: templateURL(code), Days: recentDays, Fault: fault}
+	v := templateRemovalView{URL: templateURL(code), Days: adminapi.RemovalPreviewDays, Fault: fault}
 	var err error
-	probe := adminapi.TemplateRemoval{EditOptions: adminapi.EditOptions{DryRun: true}}
+	probe := adminapi.TemplateRemoval{Use: r.successor(), EditOptions: adminapi.EditOptions{DryRun: true}}
 	v.Plan, err = adminapi.RemoveTemplate.Call(r.Context(), r, probe, nil, code)
-	if v.Possible = err == nil; !v.Possible {
-		v.Fault.Text = cmp.Or(fault.Text, r.faultOf(err).Text)
+	v.Possible = err == nil
+	var refusal formFault
+	if !v.Possible {
+		refusal = r.faultOf(err)
+		v.Fault.Text = cmp.Or(fault.Text, refusal.Text)
 	}
 	v.Template, err = adminapi.GetTemplate.Call(r.Context(), r, adminapi.Empty{}, nil, code)
 	if statusOf(err) == http.StatusNotFound {
@@ -45,15 +50,82 @@ func showTemplateRemoval(r *request, fault formFault) error {
 	} else if err != nil {
 		return err
 	}
+	if refusal.Cause == "successor_missing" || refusal.Cause == "successor_accounts" {
+		use := refusal.Args[0]
+		query := url.Values{"account": v.Accounts}
+		v.Add = link{r.t("unused.add_title", use), templateURL(use) + "/add?" + query.Encode(), true}
+	}
+	approvals, _ := templateApprovals(r) // They only select the heading and the hints.
+	needsSuccessor := !v.Possible && probe.Use != "" && isUnapproved(approvals[code])
+	v.Replacing = v.Plan.Successor != "" || needsSuccessor
+	v.Heading = r.t("template.remove.title", code)
+	if v.Replacing {
+		v.Heading = r.t("successor.title", code)
+	}
 	v.Changes = parsePolicyDiff(v.Plan.Diff)
 	v.Hidden = r.hiddenTemplates(code)
 	for _, id := range v.Accounts {
 		v.Use.Rows = append(v.Use.Rows, &rankedRow{Name: id})
 	}
 	recent := r.lastHour(journal.Filter{Template: code})
-	recent.Since = journal.DayOf(r.now).Start().AddDate(0, 0, 1-recentDays)
+	recent.Since = journal.DayOf(r.now).Start().AddDate(0, 0, 1-v.Days)
 	v.Use.rank(r, adminapi.KindAccount, recent, nil, len(v.Use.Rows))
-	return r.render(page{Template: "template_remove.html", Title: r.t("template.remove.title", code), Status: fault.Status, View: v})
+	return r.render(page{Template: "template_remove.html", Title: v.Heading, Status: fault.Status, View: v})
+}
+
+// successor returns the form's choice of a replacement. An empty field asks for none.
+func (r *request) successor() string {
+	use := r.FormValue("use")
+	if !r.Form.Has("use") {
+		return adminapi.UseSuccessor
+	}
+	return use
+}
+
+// isUnapproved reports whether each provider account has withdrawn or deleted a template.
+func isUnapproved(approvals []templateApproval) bool {
+	return len(approvals) > 0 && !slices.ContainsFunc(approvals, func(a templateApproval) bool { return a.State.Passed() })
+}
+
+func (r *request) replacementLink(code string) link {
+	return link{r.t("successor.label", code), removalURL(code), r.mayOpen(removalURL(code))}
+}
+
+// replaceableBy returns a link for each unapproved template that has the wording of a new one.
+func (r *request) replaceableBy(added *adminapi.Template) (links []link) {
+	// After an error, the pages of those templates still have the link.
+	list, _ := adminapi.ListTemplates.Call(r.Context(), r, adminapi.Empty{}, nil)
+	approvals, _ := templateApprovals(r)
+	for _, t := range list.Templates {
+		if isUnapproved(approvals[t.Code]) && templatecheck.SameWording(cmp.Or(t.ApprovedText, t.Text), added.Text) {
+			links = append(links, r.replacementLink(t.Code))
+		}
+	}
+	return links
+}
+
+// showRemovedTemplate leads from a former template to its replacement.
+func showRemovedTemplate(r *request, code string) error {
+	list, err := adminapi.ListTemplates.Call(r.Context(), r, adminapi.Empty{}, nil)
+	if err != nil {
+		return err
+	}
+	for _, t := range list.Templates {
+		if slices.Contains(t.Replaces, code) {
+			return r.redirect(templateURL(t.Code))
+		}
+	}
+	return r.refuse(http.StatusNotFound, "template.unknown", code)
+}
+
+// pausedCode returns the former code under which a template is paused, or else its own code.
+func pausedCode(t adminapi.Template, pauses map[string]*policy.Pause) string {
+	for _, code := range t.Replaces {
+		if pauses[code] != nil && pauses[t.Code] == nil {
+			return code
+		}
+	}
+	return t.Code
 }
 
 // hiddenTemplates returns the pairs in which a template hides another or is hidden, for a user who
@@ -70,12 +142,16 @@ func (r *request) hiddenTemplates(code string) []adminapi.HiddenTemplate {
 }
 
 func removeTemplate(r *request) error {
-	code, req := r.PathValue("code"), adminapi.TemplateRemoval{EditOptions: r.editOptions()}
+	code, req := r.PathValue("code"), adminapi.TemplateRemoval{Use: r.successor(), EditOptions: r.editOptions()}
 	done, err := adminapi.RemoveTemplate.Call(r.Context(), changing{r}, req, nil, code)
 	if err != nil {
 		return showTemplateRemoval(r, r.editFault(err))
 	}
 	v := doneView{PolicyEdit: done, Heading: r.t("template.remove.done", code), Links: []link{r.linkTo("/templates", "nav.templates")}}
+	if done.Successor != "" {
+		v.Heading = r.t("successor.done", code, done.Successor)
+		return r.showDone(v)
+	}
 	if pauses, err := pausesOf(r, policy.PauseTemplate); err == nil && pauses[code] != nil {
 		v.Notes = []string{r.t("template.remove.paused", code)}
 	}

@@ -167,6 +167,9 @@ func (s *Service) check(ctx context.Context, req adminapi.PolicyRequest, command
 	if err != nil {
 		return p, err
 	}
+	if err := checkFormerTemplates(old, next); err != nil {
+		return p, err
+	}
 	waiting, err := s.checkWaiting(ctx, old, next, req.EndWaiting)
 	if err != nil {
 		return p, err

@@ -24,10 +24,11 @@ const editAttempts = 5
 
 // A draft is the document in force while an edit changes its text.
 type draft struct {
-	old    *configs.Policy
-	text   string
-	answer adminapi.PolicyEdit
-	err    error // the first fault of the editor
+	old     *configs.Policy
+	text    string
+	answer  adminapi.PolicyEdit
+	command adminapi.PolicyCommand // for the history
+	err     error                  // the first fault of the editor
 
 	setsBudget bool // so the answer must name the classes without a price
 }
@@ -72,7 +73,7 @@ func (s *Service) editVersion(ctx context.Context, cur store.Policy, o adminapi.
 		return none, Refuse(http.StatusConflict, "", "trial")
 	}
 	before := policytext.Text(cur.Doc)
-	d := draft{old: policytext.Parse(cur.Doc), text: before}
+	d := draft{old: policytext.Parse(cur.Doc), text: before, command: command}
 	// An older release can have stored a document that means something else today.
 	if today, err := configs.ParsePolicy("policy", []byte(before)); err != nil || !reflect.DeepEqual(today, d.old) {
 		return none, Refuse(http.StatusConflict, "", "old_document")
@@ -84,7 +85,7 @@ func (s *Service) editVersion(ctx context.Context, cur store.Policy, o adminapi.
 		return none, Refuse(http.StatusConflict, "", "layout", d.err.Error())
 	}
 	d.answer.PolicyChange, err = s.applyAs(ctx, adminapi.PolicyRequest{
-		Document: d.text, Base: &cur.Version, Reason: o.Reason, EndWaiting: o.EndWaiting, DryRun: o.DryRun}, command)
+		Document: d.text, Base: &cur.Version, Reason: o.Reason, EndWaiting: o.EndWaiting, DryRun: o.DryRun}, d.command)
 	if err != nil {
 		return none, nameField(wording.FromContext(ctx), err)
 	}

@@ -68,7 +68,7 @@ func (f *Follower) follow(ctx context.Context, cur store.Policy, doc []byte) err
 	switch {
 	case f.changedWhileStopped(cur, doc), cur.Author == f.Config.NodeID:
 		err := f.replace(ctx, cur, doc)
-		if !errors.Is(err, errWaiting) && !errors.Is(err, errNewKey) && !errors.Is(err, errHeld) {
+		if !errors.Is(err, errWaiting) && !errors.Is(err, errNewKey) && !errors.Is(err, errHeld) && !errors.Is(err, errFormerTemplate) {
 			return err
 		}
 		f.Log.WarnContext(ctx, "the changed policy file is not applied", "err", err)
@@ -135,6 +135,9 @@ func (f *Follower) replace(ctx context.Context, cur store.Policy, doc []byte) er
 	if cur.Version != 0 {
 		if err := f.checkKeys(ctx, cur.Doc, doc); err != nil {
 			return err
+		}
+		if err := checkFormerTemplates(policytext.Parse(cur.Doc), policytext.Parse(doc)); err != nil {
+			return fmt.Errorf("%w: %w", errFormerTemplate, err)
 		}
 	}
 	if f.Config.Policy.Watch != 0 && cur.Version != 0 {

@@ -2,47 +2,120 @@ package policychange
 
 import (
 	"context"
-	"maps"
-	"math"
+	"fmt"
 	"net/http"
 	"slices"
-	"strconv"
 	"strings"
 
 	"smppbridge/bridge/policy"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/policytext"
+	"smppbridge/cmd/internal/wording"
 	"smppbridge/configs"
-	"smppbridge/store"
 )
 
 // RemoveTemplate removes a template with its caps, and takes it out of the lists of accounts and
-// routes. It refuses while a message may still need the template.
+// routes. With a successor, it lists the template in former_templates. It refuses while a message
+// may still need the template.
 func (s *Service) RemoveTemplate(ctx context.Context, code string, req adminapi.TemplateRemoval) (adminapi.PolicyEdit, error) {
 	req.EndWaiting = false
+	words := wording.FromContext(ctx)
+	var warnings []string
 	command := adminapi.NewPolicyCommand(adminapi.CommandTemplateRemove, shorten(code))
 	out, err := s.edit(ctx, req.EditOptions, command, func(d *draft) error {
 		t, known := adminapi.TemplateOf(d.old, code)
 		if !known {
 			return Refuse(http.StatusNotFound, "", "template_unknown", shorten(code))
 		}
+		c := succession{service: s, doc: d.old, catalogs: s.Bridge.Catalogs(), former: templateIn(d.old, code), accounts: t.Accounts}
+		use, err := c.choose(req.Use)
+		if err != nil {
+			return words.WithTranslation(err)
+		}
+		if use == "" {
+			err = d.dropReferences(code)
+		} else {
+			d.redirectReferences(code, use)
+			d.answer.Successor = use
+			d.command = adminapi.NewPolicyCommand(adminapi.CommandTemplateReplace, code, use)
+		}
+		if err != nil {
+			return err
+		}
 		if err := d.removeTemplate(code); err != nil || d.err != nil {
 			return err
 		}
-		return s.checkUnsent(ctx, d, t)
+		warnings = s.formerCodeWarnings(words, t, use)
+		lacksSuccessor := req.Use == adminapi.UseSuccessor && use == "" && c.isWithdrawn(c.former)
+		return s.checkUnsent(ctx, d, t, lacksSuccessor)
 	})
+	out.Warnings = append(out.Warnings, warnings...)
 	return withoutWarning(ctx, out, templateRemoved(code)), err
+}
+
+// formerCodeWarnings names the pauses that will hold the successor's messages. Without a successor,
+// it names the former codes that stop working together with t.
+func (s *Service) formerCodeWarnings(words *wording.Language, t adminapi.Template, use string) (warnings []string) {
+	if use == "" {
+		for _, code := range t.Replaces {
+			warnings = append(warnings, words.Text("template.remove.callers", code))
+		}
+		return warnings
+	}
+	codes := append([]string{t.Code, use}, t.Replaces...)
+	pauses, _ := s.Bridge.Brakes() // The list of problems shows each pause too.
+	for _, p := range pauses {
+		if p.Kind == policy.PauseTemplate && slices.Contains(codes, p.Name) {
+			warnings = append(warnings, words.Text("successor.paused", p.Name, use))
+		}
+	}
+	return warnings
+}
+
+// settingsNaming returns the paths, within an account, of the settings whose value is the code.
+func settingsNaming(a *configs.Account, code string) (paths []policytext.Path) {
+	if a.FallbackTemplate == code {
+		paths = append(paths, policytext.Path{"fallback_template"})
+	}
+	for id, named := range a.DefaultMsgIDs {
+		if named == code {
+			paths = append(paths, policytext.Path{"default_msg_ids", id})
+		}
+	}
+	return paths
+}
+
+// dropReferences removes the former codes of a template. It refuses if an account's setting names the template.
+func (d *draft) dropReferences(code string) error {
+	for i := range d.old.Accounts {
+		a := &d.old.Accounts[i]
+		if paths := settingsNaming(a, code); len(paths) > 0 {
+			return Refuse(http.StatusConflict, "", "template_in_key", a.SystemID, paths[0][0])
+		}
+	}
+	for _, former := range d.old.FormerCodes(code) {
+		d.keep(policytext.RemoveEntry(d.text, policytext.Path{"former_templates"}, former))
+	}
+	return nil
+}
+
+// redirectReferences makes a code, and the settings that name it, lead to its successor.
+func (d *draft) redirectReferences(code, use string) {
+	for i := range d.old.Accounts {
+		a := &d.old.Accounts[i]
+		for _, path := range settingsNaming(a, code) {
+			d.keep(policytext.Set(d.text, append(policytext.Path{"accounts", a.SystemID}, path...), use))
+		}
+	}
+	for _, former := range d.old.FormerCodes(code) {
+		d.keep(policytext.Set(d.text, policytext.Path{"former_templates", former, "use"}, use))
+	}
+	d.keep(policytext.Append(d.text, policytext.Path{"former_templates"}, fmt.Sprintf("{code: %s, use: %s}", code, use)))
 }
 
 func (d *draft) removeTemplate(code string) error {
 	for i := range d.old.Accounts {
 		a := &d.old.Accounts[i]
-		switch {
-		case a.FallbackTemplate == code:
-			return Refuse(http.StatusConflict, "", "template_in_key", a.SystemID, "fallback_template")
-		case slices.Contains(slices.Collect(maps.Values(a.DefaultMsgIDs)), code):
-			return Refuse(http.StatusConflict, "", "template_in_key", a.SystemID, "default_msg_ids")
-		}
 		if !d.unlist(policytext.Path{"accounts", a.SystemID, "templates"}, a.Templates, code) {
 			return Refuse(http.StatusConflict, "", "last_of_account", a.SystemID)
 		}
@@ -74,53 +147,4 @@ func (d *draft) unlist(path policytext.Path, list []string, code string) bool {
 	}
 	d.keep(policytext.Set(d.text, path, "["+strings.Join(rest, ", ")+"]"))
 	return true
-}
-
-// checkUnsent is stricter than checkWaiting, which follows it. It also counts the messages that can
-// return to the queue, and the incomplete ones, whose template is still unknown.
-func (s *Service) checkUnsent(ctx context.Context, d *draft, t adminapi.Template) error {
-	next, err := configs.ParsePolicy("policy", []byte(d.text))
-	if err != nil {
-		return nil // The policy's checks follow, and explain the fault.
-	}
-	ends, err := policy.EndsMessage(d.old, next)
-	if err != nil {
-		return adminapi.WithStatus(http.StatusBadRequest, err)
-	}
-	unsent := map[store.Number]bool{}
-	note := func(items []store.DueItem) {
-		for i := range items {
-			it := &items[i]
-			isIncomplete := it.Status.State == store.StatePart && slices.Contains(t.Accounts, it.Message.Account)
-			if isIncomplete || ends(&it.Message) {
-				unsent[it.Number] = true
-			}
-		}
-	}
-	for i := range d.old.Accounts {
-		var cursor store.WaitCursor
-		for more := true; more && ctx.Err() == nil; {
-			var items []store.DueItem
-			items, cursor, more, err = s.Store.Waiting(d.old.Accounts[i].SystemID, cursor, waitingPage, func(*store.Message) bool { return true })
-			if err != nil {
-				return err
-			}
-			note(items)
-		}
-	}
-	for _, action := range []store.Action{store.ActionCall, store.ActionResolve} {
-		var cursor store.DueCursor
-		for more := true; more && ctx.Err() == nil; {
-			var items []store.DueItem
-			if items, cursor, err = s.Store.DueOf(action, "", cursor, math.MaxInt64, waitingPage); err != nil {
-				return err
-			}
-			note(items)
-			more = len(items) == waitingPage
-		}
-	}
-	if len(unsent) > 0 {
-		return Refuse(http.StatusConflict, "", "template_needed", strconv.Itoa(len(unsent)))
-	}
-	return ctx.Err()
 }

@@ -120,6 +120,9 @@ func (s *Service) askAboutTemplates(ctx context.Context, choices adminapi.Templa
 // template's name at Alibaba Cloud.
 func (s *Service) allowTemplate(d *draft, c adminapi.TemplateChoice, accounts []string) (t adminapi.Template, name string, err error) {
 	code := c.Template
+	if use := d.old.CurrentTemplate(code); use != code {
+		return t, "", Refuse(http.StatusConflict, "template", "former_template", code, use)
+	}
 	approved, cloudAccounts := s.approval(code)
 	t, known := adminapi.TemplateOf(d.old, code)
 	if !known {

@@ -31,7 +31,7 @@ func isEdit(p store.Policy) bool {
 	switch command.Name {
 	case adminapi.CommandAccountAdd, adminapi.CommandAccountRemove, adminapi.CommandAccountSet,
 		adminapi.CommandPassword, adminapi.CommandPasswordAgain, adminapi.CommandPasswordFinish,
-		adminapi.CommandTemplateAdd, adminapi.CommandTemplateRemove, adminapi.CommandTemplateShorten,
+		adminapi.CommandTemplateAdd, adminapi.CommandTemplateRemove, adminapi.CommandTemplateReplace, adminapi.CommandTemplateShorten,
 		adminapi.CommandSignatureAdd, adminapi.CommandSignatureReplace, adminapi.CommandPriceSet:
 		return true
 	}

@@ -51,8 +51,8 @@ func (s *Service) checkWaiting(ctx context.Context, old, next *configs.Policy, a
 
 // affectedAccounts returns the accounts that the policy change can affect.
 func affectedAccounts(old, next *configs.Policy) (ids []string) {
-	all := !reflect.DeepEqual([]any{old.Templates, old.Signatures, old.FormerSignatures, old.Routes},
-		[]any{next.Templates, next.Signatures, next.FormerSignatures, next.Routes})
+	all := !reflect.DeepEqual([]any{old.Templates, old.Signatures, old.FormerSignatures, old.FormerTemplates, old.Routes},
+		[]any{next.Templates, next.Signatures, next.FormerSignatures, next.FormerTemplates, next.Routes})
 	entries := make(map[string]*configs.Account)
 	for i := range next.Accounts {
 		entries[next.Accounts[i].SystemID] = &next.Accounts[i]

@@ -1,0 +1,165 @@
+package nodetest
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"smppbridge/bridge/aliyun/aliyunsim"
+	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/smppbridged/internal/node"
+	"smppbridge/smpp"
+	"smppbridge/store"
+)
+
+const (
+	welcomeText    = "王伟您好，欢迎入职。"
+	welcomeRemoval = "/templates/SMS_5/remove"
+	replaceWelcome = "POST /v1" + welcomeRemoval + ` {"use":"SMS_6"}`
+	addWelcomeTwin = `POST /v1/templates {"template":"SMS_6","accounts":["otp","slow"]}`
+	welcomeTwin    = `{code: SMS_6, class: notice, text: "` + welcomeWording + `"}`
+)
+
+func nameWelcome(m *smpp.SubmitSM) {
+	m.TLVs = m.TLVs.With(0x1400, "SMS_5").With(0x1401, `{"name":"王伟"}`)
+}
+
+func setApproval(s *System, code string, status aliyunsim.Status) {
+	audit := aliyunsim.Audit{Account: aliyunsim.DevConfig().Accounts[0].Name, Template: code, Status: status}
+	Want(s.T, "error", s.Sim.SetAudit(audit), nil)
+	wait(s.T, s.T.Context(), 10*time.Second)
+	rootOf(s).expect(200, "POST /v1/catalog/refresh")
+	wait(s.T, s.T.Context(), 10*time.Second)
+}
+
+// twinPolicy lets every account of notices use SMS_5 and SMS_6, and then replaces pairs of strings.
+func twinPolicy(s *System, pairs ...string) adminapi.PolicyRequest {
+	twins := "  - " + strings.Replace(welcomeTwin, "SMS_6", "SMS_5", 1) + "\n  - " + welcomeTwin + "\nroutes:"
+	doc := strings.NewReplacer("routes:", twins, "[SMS_100000003]", "[]").Replace(string(s.Opts.Policy))
+	return adminapi.PolicyRequest{Document: strings.NewReplacer(pairs...).Replace(doc)}
+}
+
+func TestWithdrawnTemplateIsReplaced(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		s, user := startTemplateWork(t)
+		user.expect(200, `POST /v1/accounts/otp/settings {"settings":{"vendor_tlvs":"true","dedupe":"10m"}}`)
+		setApproval(s, "SMS_5", aliyunsim.StatusNotPass)
+		setApproval(s, "SMS_6", aliyunsim.StatusInit)
+		esme := s.Bind("otp", smpp.Transmitter)
+		submitEachKind := func(phone int) (id string) {
+			submitLong(esme, keptPhone(phone), welcomeText)
+			esme.MustSubmit(keptPhone(phone+1), welcomeText)
+			return esme.MustSubmit(keptPhone(phone+2), "", nameWelcome)
+		}
+		id := submitEachKind(0)
+		user.browse(200, "/templates/SMS_5").shows("Replace SMS_5…")
+		user.browse(200, welcomeRemoval).shows("get it approved again", "!Wait until")
+
+		setApproval(s, "SMS_6", aliyunsim.StatusPass)
+		user.browse(200, welcomeRemoval).shows("first add it", "/templates/SMS_6/add?account=otp")
+		user.browse(200, "/templates/SMS_6/add?account=otp").submit(200, "Add the template").shows("Replace SMS_5…")
+		user.browse(200, welcomeRemoval).shows("these accounts: slow.", "/templates/SMS_6/add")
+		user.expect(200, addWelcomeTwin, `POST /v1/brakes {"kind":"template","name":"SMS_5","reason":"in doubt"}`)
+		Want(t, "cause without use", user.expect(409, "POST /v1"+welcomeRemoval+" {}").field("cause"), "template_needed")
+		user.browse(200, welcomeRemoval+"?use=").shows("Unsent messages may still need")
+		form := user.browse(200, welcomeRemoval)
+		form.shows("SMS_6 replaces SMS_5", "do not carry over", "SMS_5 is paused", "!will be refused")
+		form.submit(200, "Replace the template").shows("SMS_5 is replaced with SMS_6")
+
+		submitEachKind(0) // duplicates
+		submitEachKind(3)
+		wait(t, t.Context(), time.Minute)
+		Want(t, "SMS during the pause", len(s.Sim.Ledger()), 0)
+		awaitProblem(s, "Braked", "SMS_5")
+		wantTexts(t, user.expect(200, "GET /metrics").body, `paused_oldest_seconds{account="otp"}`)
+		wantTexts(t, user.expect(200, "GET /v1/messages/"+id).body, "template_paused", "in doubt")
+		user.browse(303, "/templates/SMS_5").leadsTo("/templates/SMS_6")
+		user.browse(200, "/templates/SMS_6").submit(303, "Resume")
+		wantSMS(s, 6)
+		for _, sms := range s.Sim.Ledger() {
+			Want(t, "template to "+sms.Phone, sms.Template, "SMS_6")
+		}
+		user.browse(200, "/policy").shows("template remove SMS_5 --use SMS_6")
+		preview := `POST /v1/explain {"account":"otp","template":"SMS_5","messages":[{"phone":"` + Phone + `","params":{"name":"王伟"}}]}`
+		wantTexts(t, user.expect(200, preview).body, welcomeText)
+
+		setApproval(s, "SMS_5", aliyunsim.StatusPass)
+		Want(t, "cause", user.expect(409, `POST /v1/templates {"template":"SMS_5"}`).field("cause"), "former_template")
+		wantTexts(t, user.expect(200, "POST /v1/templates/SMS_6/remove {}").body, "name the code SMS_5")
+		wantTexts(t, string(s.Store.Policy().Doc), "!SMS_5")
+	})
+}
+
+func TestResendFollowsAReplacedTemplate(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		s, user := startTemplateWork(t)
+		postPolicy(s, twinPolicy(s, "binds: 5", "vendor_tlvs: true, keep_texts: true"), 200)
+		s.fault(aliyunsim.Fault{Kind: aliyunsim.FaultBusiness, Code: "isv.MOBILE_NUMBER_ILLEGAL", Count: 2})
+		esme := s.Bind("test", smpp.Transmitter)
+		for _, phone := range []int{0, 1, 0} { // The client itself repeats one of the two failed messages.
+			esme.MustSubmit(keptPhone(phone), "", nameWelcome)
+			wait(t, t.Context(), 10*time.Second)
+		}
+		user.expect(200, replaceWelcome)
+		Want(t, "resent messages", resendFailed(s), 1)
+		wantSMS(s, 2)
+		Want(t, "template", s.Sim.Ledger()[1].Template, "SMS_6")
+	})
+}
+
+func TestUnfitSuccessorIsRefused(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		s, user := startTemplateWork(t)
+		postPolicy(s, twinPolicy(s), 200)
+		setApproval(s, "SMS_5", aliyunsim.StatusNotPass)
+		submitLong(s.Bind("test", smpp.Transmitter), Phone, welcomeText)
+		for _, tt := range []struct{ old, next, want string }{
+			{welcomeTwin, strings.Replace(welcomeTwin, "欢迎", "恭喜", 1), "setting text differs"},
+			{"SMS_6,", `SMS_6, approved_text: "${name}您好",`, "setting approved_text differs"},
+			{"SMS_6, class: notice", "SMS_6, class: otp", "setting class differs"},
+			{"SMS_6,", "SMS_6, numbers: any,", "setting numbers differs"},
+			{"${name}", "${who}", "variables have other names"},
+			{"plain: true", "plain: true, templates: [SMS_5, SMS_100000001, SMS_100000003]", "No route of the account test"},
+			{"SMS_6,", "SMS_6, vars: {name: {max: 1}},", "could not be sent with SMS_6"}, // ${content} would take it.
+		} {
+			postPolicy(s, twinPolicy(s, tt.old, tt.next), 200)
+			user.browse(200, welcomeRemoval).shows(tt.want)
+			user.expect(409, replaceWelcome)
+		}
+		user.expect(400, "POST /v1"+welcomeRemoval+` {"use":"SMS_5"}`)
+		setApproval(s, "SMS_6", aliyunsim.StatusInit)
+		Want(t, "cause", user.expect(409, replaceWelcome).field("cause"), "successor_unapproved")
+
+		handWritten := string(s.Opts.Policy) + "former_templates: [{code: SMS_5, use: SMS_100000003}]\n"
+		postPolicy(s, adminapi.PolicyRequest{Document: handWritten, EndWaiting: true}, 409)
+	})
+}
+
+func TestReplacementWaitsForCallsAndMovesReferences(t *testing.T) {
+	for state, fault := range map[store.State]aliyunsim.FaultKind{store.StateSending: aliyunsim.FaultLatency, store.StateUncertain: aliyunsim.FaultDrop} {
+		InFakeTime(t, func(t *testing.T) {
+			s, user := startTemplateWork(t)
+			postPolicy(s, twinPolicy(s, "binds: 5", "fallback_template: SMS_5, default_msg_ids: {1: SMS_5}",
+				"accounts:", "former_templates: [{code: SMS_4, use: SMS_5}]\naccounts:"), 200)
+			s.fault(aliyunsim.Fault{Kind: fault, Count: 1, DelayMS: 3000})
+			id := s.Bind("test", smpp.Transmitter).MustSubmit(Phone, welcomeText)
+			s.Eventually(fmt.Sprint(state), func() bool { return s.State(id) == state })
+			Want(t, "cause", user.expect(409, replaceWelcome).field("cause"), "template_busy")
+
+			wait(t, t.Context(), time.Minute)
+			Want(t, "successor", user.expect(200, replaceWelcome).field("successor"), "SMS_6")
+			wantTexts(t, string(s.Store.Policy().Doc), "fallback_template: SMS_6", "{1: SMS_6}", "{code: SMS_4, use: SMS_6}")
+			wantSMS(s, 1)
+		})
+	}
+}
+
+func TestTemplateReplacementNeedsTheClusterVersion(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		s := StartSystem(t, func(o *node.Options) { o.Cluster.HoldVersion = true })
+		postPolicy(s, twinPolicy(s), 200)
+		Want(t, "cause", rootOf(s).expect(409, replaceWelcome).field("cause"), "successor_version")
+		rootOf(s).expect(200, "POST /v1"+welcomeRemoval+" {}")
+	})
+}

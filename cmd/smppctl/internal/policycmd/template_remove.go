@@ -1,0 +1,122 @@
+package policycmd
+
+import (
+	"errors"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/smppctl/internal/cli"
+	"smppbridge/store/journal"
+)
+
+// NewTemplateRemove returns the command "smppctl template remove".
+func NewTemplateRemove() *cobra.Command {
+	var f EditFlags
+	var use string
+	cmd := &cobra.Command{
+		Use:   "remove CODE",
+		Short: "Remove a template, or replace a withdrawn one",
+		Long: `Remove a template from the active policy, after a preview and confirmation.
+If the provider has withdrawn it, an approved template with the same text takes over its queued messages and its callers.
+The command refuses while an unsent message would be lost. "smppctl policy rollback" undoes the change.`,
+		Example: "  smppctl template remove SMS_480010001\n  smppctl template remove SMS_480010001 --use SMS_480010004",
+		Args:    cobra.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if use == "none" {
+				use = ""
+			}
+			return f.removeTemplate(cmd, args[0], use)
+		},
+
+		ValidArgsFunction: cli.FirstArgument(cli.CompleteName("template")),
+	}
+	f.Add(cmd)
+	cmd.Flags().StringVar(&use, "use", adminapi.UseSuccessor, "the `template` that replaces it: a code, none, or auto for the successor of a withdrawn template")
+	return cmd
+}
+
+func (f *EditFlags) removeTemplate(cmd *cobra.Command, code, use string) error {
+	req := adminapi.TemplateRemoval{Use: use, EditOptions: f.EditOptions}
+	req.DryRun = true
+	plan, err := adminapi.RemoveTemplate.Call(cmd.Context(), f.Node, req, nil, code)
+	if err != nil {
+		return f.Explain(cmd, err, true)
+	}
+	if err := f.printTemplateUse(cmd, code); err != nil {
+		return err
+	}
+	printRemovalEffects(cmd, code, plan.Successor)
+	if f.DryRun {
+		return f.Report(cmd, plan)
+	}
+	if !f.yes {
+		if err := confirmTemplateRemoval(cmd, code, plan); err != nil {
+			return err
+		}
+	}
+
+	req = adminapi.TemplateRemoval{Use: plan.Successor, EditOptions: f.EditOptions}
+	req.Base = &plan.Version
+	done, err := adminapi.RemoveTemplate.Call(cmd.Context(), f.Node, req, nil, code)
+	if err != nil {
+		return f.Explain(cmd, err, false)
+	}
+	if done.Successor != "" {
+		return f.Report(cmd, done, "", cli.Translate(cmd, "successor.done", code, done.Successor))
+	}
+	return f.Report(cmd, done, "", cli.Translate(cmd, "template.remove.done", code))
+}
+
+// printTemplateUse shows a template's text, its accounts, and their recent messages.
+func (f *EditFlags) printTemplateUse(cmd *cobra.Command, code string) error {
+	t, err := adminapi.GetTemplate.Call(cmd.Context(), f.Node, adminapi.Empty{}, nil, code)
+	if err != nil {
+		return err
+	}
+	cmd.PrintErrln(code, cli.OneLine(t.Text))
+	if len(t.Accounts) == 0 {
+		cmd.PrintErrln(cli.Translate(cmd, "template.remove.unused"))
+		return nil
+	}
+	since := journal.DayOf(time.Now()).Start().AddDate(0, 0, 1-adminapi.RemovalPreviewDays)
+	query := adminapi.CountRequest{Filter: journal.Filter{Template: code, Since: since}, By: []string{adminapi.KindAccount}}
+	counts, err := adminapi.CountMessages.Call(cmd.Context(), f.Node, query, nil)
+	if err != nil { // The node may have no journal.
+		cmd.PrintErrln(cli.Translate(cmd, "edit.template_accounts", f.words(cmd).Names(t.Accounts)))
+		return nil
+	}
+	sums := map[string]journal.Sums{}
+	for _, g := range counts.Groups {
+		sums[g.Key[adminapi.KindAccount]] = g.Sums
+	}
+	cmd.PrintErrln(cli.Translate(cmd, "template.remove.use", adminapi.RemovalPreviewDays))
+	for _, id := range t.Accounts {
+		cmd.PrintErrf("  %s: %d\n", id, sums[id].Accepted)
+	}
+	return nil
+}
+
+func printRemovalEffects(cmd *cobra.Command, code, successor string) {
+	if successor != "" {
+		cmd.PrintErrln(cli.Translate(cmd, "successor.effect", code, successor))
+		cmd.PrintErrln(cli.Translate(cmd, "successor.settings"))
+		return
+	}
+	cmd.PrintErrln(cli.Translate(cmd, "template.remove.hint"))
+	cmd.PrintErrln(cli.Translate(cmd, "template.remove.callers", code))
+	cmd.PrintErrln(cli.Translate(cmd, "template.remove.settings"))
+}
+
+func confirmTemplateRemoval(cmd *cobra.Command, code string, plan adminapi.PolicyEdit) error {
+	cmd.PrintErr(plan.Diff)
+	for _, warning := range plan.Warnings {
+		cmd.PrintErrln(cli.Translate(cmd, "edit.warning", warning))
+	}
+	yes, err := cli.AskYesOrNo(cmd, cli.Translate(cmd, "template.remove.question", code), false)
+	if err == nil && !yes {
+		err = errors.New(cli.Translate(cmd, "edit.not_confirmed"))
+	}
+	return err
+}
