@@ -135,28 +135,7 @@ func carries(pol *policy.Policy, s *provider.SentSMS, m *store.Message) bool {
 	if m.TemplateCode != "" && sameTemplate(pol, s.Template, m.TemplateCode) {
 		return hasValues(s.Content, m)
 	}
-	// The recovered policy can be older than the replacement of the template.
-	t := pol.Templates[m.TemplateCode]
-	return t != nil && hasText(s.Content, t, m)
-}
-
-// sameTemplate reports whether two codes are equal, or linked by former_templates.
-func sameTemplate(pol *policy.Policy, a, b string) bool {
-	return pol.Doc.CurrentTemplate(a) == pol.Doc.CurrentTemplate(b)
-}
-
-// hasText reports whether an SMS reads exactly like m with the template t, apart from spaces.
-func hasText(content string, t *policy.Template, m *store.Message) bool {
-	var params map[string]string
-	if json.Unmarshal([]byte(m.Params), &params) != nil {
-		return false
-	}
-	var pairs []string
-	for name, value := range params {
-		pairs = append(pairs, "${"+name+"}", value)
-	}
-	text := "【" + m.SignName + "】" + strings.NewReplacer(pairs...).Replace(t.Approved())
-	return withoutSpaces(content) == withoutSpaces(text)
+	return carriesAsSuccessor(pol, s, *m)
 }
 
 // hasValues reports whether a text has all known parameter values of m. Spaces are ignored, because

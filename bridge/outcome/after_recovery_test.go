@@ -44,11 +44,23 @@ func TestCarriesAcrossAReplacement(t *testing.T) {
 			{"SMS_1", "SMS_9", "【测试】知x", true},
 			{"SMS_1", "SMS_9", "【测试】未知x", false},
 			{"SMS_1", "SMS_9", "【别家】知x", false},
+			{"SMS_1", "SMS_9", "【旧名】知x", true},
+			{"SMS_1", "SMS_9", "知x", true},
+			{"SMS_1", "SMS_9", "【测试】", false},
+			// Only a template with the same wording and class can have become the successor.
+			{"SMS_1", "SMS_7", "【旧名】知x", true},
+			{"SMS_1", "SMS_8", "【旧名】知x", false},
+			{"SMS_1", "SMS_6", "【旧名】知x", false},
+			{"SMS_1", "", "【旧名】知x", false},
 		} {
-			m := asSent(r.pol, "api", store.Message{SignName: "测试", TemplateCode: tt.stored, Params: `{"content":"x"}`})
+			m := asSent(r.pol, "api", store.Message{Account: "shop", SignName: "旧名", TemplateCode: tt.stored, Params: `{"content":"x"}`})
 			if got := carries(r.pol, &provider.SentSMS{Template: tt.listed, Content: tt.content}, &m); got != tt.want {
 				t.Errorf("%+v: got %t", tt, got)
 			}
+		}
+		long := store.Message{Account: "shop", TemplateCode: "SMS_1", DataCoding: 8, Text: "\x77\xe5\x00y"}
+		if !carries(r.pol, &provider.SentSMS{Template: "SMS_9", Content: "【测试】知y"}, &long) {
+			t.Error("a long message that names its template is not recognised")
 		}
 	})
 }

@@ -27,6 +27,10 @@ templates:
   - {code: SMS_1, class: resent, text: "知${content}"}
   - {code: SMS_2, class: reported, text: "报${content}"}
   - {code: SMS_3, class: code, text: "码${content}"}
+  - {code: SMS_7, class: resent, text: "知${content}"}
+  - {code: SMS_8, class: reported, text: "知${content}"}
+  - {code: SMS_6, class: resent, text: "知x"}
+former_signatures: [{name: 旧名, use: 测试}]
 former_templates: [{code: SMS_0, use: SMS_1}]
 routes:
   - {name: api, endpoint: "127.0.0.1:1", query_qps: 20}

@@ -1,0 +1,55 @@
+package outcome
+
+import (
+	"encoding/json"
+	"strings"
+
+	"smppbridge/bridge/policy"
+	"smppbridge/bridge/provider"
+	"smppbridge/store"
+)
+
+// sameTemplate reports whether two codes are equal, or linked by former_templates.
+func sameTemplate(pol *policy.Policy, a, b string) bool {
+	return pol.Doc.CurrentTemplate(a) == pol.Doc.CurrentTemplate(b)
+}
+
+// carriesAsSuccessor reports whether an SMS is m, sent with a replacement of its template. It needs
+// no entry in former_templates, because a recovered policy can be older than the replacement.
+func carriesAsSuccessor(pol *policy.Policy, s *provider.SentSMS, m store.Message) bool {
+	acct, t := pol.Accounts[m.Account], pol.Templates[m.TemplateCode]
+	if acct == nil || t == nil || !mayReplace(pol, s.Template, t) {
+		return false
+	}
+	if m.Params == "" { // The client of a long message has named the template.
+		_, _ = acct.MatchJoined(&m) // Without a match, m has no values, and no SMS fits.
+	}
+	sign, found := beforeText(s.Content, t, m.Params)
+	sign = strings.Trim(sign, "【】[]")
+	current := acct.TemplateSet.CurrentSignature(m.SignName)
+	// An SMS to another country may have no signature.
+	return found && (sign == "" || sign == withoutSpaces(m.SignName) || sign == withoutSpaces(current))
+}
+
+// mayReplace reports whether a later policy can have replaced t with the given code.
+func mayReplace(pol *policy.Policy, code string, t *policy.Template) bool {
+	other := pol.Templates[pol.Doc.CurrentTemplate(code)]
+	if other == nil {
+		return code != ""
+	}
+	return other.Approved() == t.Approved() && other.Class == t.Class
+}
+
+// beforeText returns what precedes the filled template at the end of an SMS. It ignores spaces.
+func beforeText(content string, t *policy.Template, params string) (prefix string, found bool) {
+	var values map[string]string
+	if json.Unmarshal([]byte(params), &values) != nil {
+		return "", false
+	}
+	var pairs []string
+	for name, value := range values {
+		pairs = append(pairs, "${"+name+"}", value)
+	}
+	text := strings.NewReplacer(pairs...).Replace(t.Approved())
+	return strings.CutSuffix(withoutSpaces(content), withoutSpaces(text))
+}
