@@ -109,6 +109,9 @@ func (m *resultMetrics) count(f store.FinalCount) {
 		}
 		return
 	}
+	if p != nil {
+		f.Template = p.Doc.CurrentTemplate(f.Template)
+	}
 	if p == nil || p.Templates[f.Template] == nil {
 		f.Template = "other"
 	}

@@ -57,6 +57,24 @@ func TestOlderMessageAfterNewerOnes(t *testing.T) {
 	}
 }
 
+func TestOlderMessageEndsAcrossAReplacement(t *testing.T) {
+	inRigWith(t, "the newer one was sent with the former template", newestPolicy, func(t *testing.T, r *rig) {
+		r.acceptTo("main", "知old", 1)
+		r.recordCall(r.acceptTo("main", "知new", 1), store.Outcome{Kind: store.OutcomeAccepted})
+		doc := strings.NewReplacer("HASH", testHash, "SMS_2", "SMS_9").Replace(newestPolicy)
+		r.apply(&store.PutPolicy{Base: 1, Doc: []byte(doc + "former_templates: [{code: SMS_2, use: SMS_9}]")})
+		if err := r.current.Reload(); err != nil {
+			t.Fatal(err)
+		}
+		r.planner.newest = newNewest(r.node)
+		dr := r.planRound(64)
+		r.dropOutdated(dr)
+		if len(dr.closing) != 1 || dr.closing[0].Err != errCodeSuperseded {
+			t.Errorf("ended messages = %+v, want one with err %s", dr.closing, errCodeSuperseded)
+		}
+	})
+}
+
 func TestNewestMessageKeepsTheNextRoundDue(t *testing.T) {
 	inRigWith(t, "a limit on reads was reached", newestPolicy, func(t *testing.T, r *rig) {
 		r.acceptTo("main", "知hello", 1)

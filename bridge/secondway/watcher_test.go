@@ -18,6 +18,9 @@ func TestSentCodeGetsASecondSMS(t *testing.T) {
 		want   bool
 	}{
 		{"no report", func(*rig) {}, true},
+		{"its template was replaced", func(r *rig) {
+			r.editPolicy("SMS_1", "SMS_2", "routes:", "former_templates: [{code: SMS_1, use: SMS_2}]\nroutes:")
+		}, true},
 		{"delivered", (*rig).reportDelivery, false},
 		{"cancelled", func(r *rig) { r.apply(&store.SecondWay{Cancel: []store.Number{r.code}}) }, false},
 		{"accepted before a recovery", func(r *rig) { r.apply(&store.Recover{Lineage: store.Lineage{1}}) }, false},

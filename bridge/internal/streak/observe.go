@@ -33,11 +33,14 @@ type result struct {
 }
 
 // policyFacts holds sets of names from the policy. It is read-only.
-type policyFacts struct{ dryAccounts, templates, smppRoutes map[string]bool }
+type policyFacts struct {
+	dryAccounts, templates, smppRoutes map[string]bool
+	doc                                *configs.Policy // for its former templates
+}
 
 // UsePolicy takes note of a new policy.
 func (c *Counts) UsePolicy(p *configs.Policy) {
-	facts := &policyFacts{map[string]bool{}, map[string]bool{}, map[string]bool{}}
+	facts := &policyFacts{map[string]bool{}, map[string]bool{}, map[string]bool{}, p}
 	for i := range p.Accounts {
 		if a := &p.Accounts[i]; a.DryRun {
 			facts.dryAccounts[a.SystemID] = true

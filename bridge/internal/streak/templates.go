@@ -21,7 +21,9 @@ func (c *Counts) Unroutable(template string) {
 }
 
 func (c *Counts) addTemplateResult(code string, r result) {
-	if r.fate != delivered && r.fate != templateFault || !c.policy.Load().templates[code] { // A client can name any code.
+	facts := c.policy.Load()
+	code = facts.doc.CurrentTemplate(code)
+	if r.fate != delivered && r.fate != templateFault || !facts.templates[code] { // A client can name any code.
 		return
 	}
 	t := &c.templates

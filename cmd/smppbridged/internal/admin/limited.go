@@ -168,6 +168,7 @@ func hideOperations(m *adminapi.Message) {
 // messages.
 func (s *Server) ownProblems(r request, list []adminapi.Problem) []adminapi.Problem {
 	kept, names := []adminapi.Problem{}, adminapi.NamesOf(s.policyOf(r))
+	templates := s.templatesOf(r)
 	for _, p := range list {
 		effect := alerts.Of(p.Name).Effect
 		isOwn, isPause := slices.Contains(names[p.Kind], p.Object), effect == alerts.Paused
@@ -175,7 +176,7 @@ func (s *Server) ownProblems(r request, list []adminapi.Problem) []adminapi.Prob
 		switch {
 		case p.Kind == adminapi.KindAccount && isOwn:
 			kept = append(kept, p)
-		case p.Kind == adminapi.KindTemplate && isOwn && stops, p.Kind == adminapi.KindCluster && isPause:
+		case p.Kind == adminapi.KindTemplate && templates[p.Object] && stops, p.Kind == adminapi.KindCluster && isPause:
 			p.Value = 0
 			kept = append(kept, p)
 		}

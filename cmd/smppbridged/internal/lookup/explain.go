@@ -4,9 +4,11 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"sync"
 	"time"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/policytext"
 	"smppbridge/cmd/smppbridged/internal/audit"
 	"smppbridge/configs"
 	"smppbridge/store"
@@ -33,7 +35,7 @@ func (m Messages) Explain(ctx context.Context, a *adminapi.Message) {
 	}
 	pauses := func() []audit.Pause {
 		list, _ := m.Cache.audit.Pauses(m.Store)
-		return list
+		return m.underOneCode(list, a.Template)
 	}
 	hours := func() configs.Hours { return m.Cache.hoursAt(m.Store, a.Class, a.AcceptedAt) }
 	waits := delays(m.firstDue(a), a.Steps)
@@ -47,6 +49,19 @@ func (m Messages) Explain(ctx context.Context, a *adminapi.Message) {
 			Filter: journal.Filter{ID: a.Ref(), Account: a.SystemID, Receipt: "waiting"}})
 		a.ReceiptWaits = err == nil && len(page.Messages) > 0
 	}
+}
+
+// underOneCode renames the pauses of the templates that former_templates links with the given code.
+func (m Messages) underOneCode(pauses []audit.Pause, code string) []audit.Pause {
+	doc := sync.OnceValue(func() *configs.Policy { return policytext.Parse(m.Store.Policy().Doc) })
+	pauses = slices.Clone(pauses)
+	for i, p := range pauses {
+		hasOtherCode := p.Kind == "template" && p.Name != code
+		if hasOtherCode && doc().CurrentTemplate(p.Name) == doc().CurrentTemplate(code) {
+			pauses[i].Name = code
+		}
+	}
+	return pauses
 }
 
 // sameID returns the other messages with the message_id of a.

@@ -2,6 +2,8 @@ package nodetest
 
 import (
 	"fmt"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -68,7 +70,7 @@ func TestWithdrawnTemplateIsReplaced(t *testing.T) {
 		form.submit(200, "Replace the template").shows("SMS_5 is replaced with SMS_6")
 
 		submitEachKind(0) // duplicates
-		submitEachKind(3)
+		later := submitEachKind(3)
 		wait(t, t.Context(), time.Minute)
 		Want(t, "SMS during the pause", len(s.Sim.Ledger()), 0)
 		awaitProblem(s, "Braked", "SMS_5")
@@ -80,6 +82,8 @@ func TestWithdrawnTemplateIsReplaced(t *testing.T) {
 		for _, sms := range s.Sim.Ledger() {
 			Want(t, "template to "+sms.Phone, sms.Template, "SMS_6")
 		}
+		wantTexts(t, user.expect(200, "GET /v1/messages/"+later+"?explain=true").body, "template_paused", "in doubt")
+		wantTexts(t, user.expect(200, "GET /metrics").body, `state="delivered",template="SMS_6"} 6`)
 		user.browse(200, "/policy").shows("template remove SMS_5 --use SMS_6")
 		preview := `POST /v1/explain {"account":"otp","template":"SMS_5","messages":[{"phone":"` + Phone + `","params":{"name":"王伟"}}]}`
 		wantTexts(t, user.expect(200, preview).body, welcomeText)
@@ -97,7 +101,9 @@ func TestResendFollowsAReplacedTemplate(t *testing.T) {
 		postPolicy(s, twinPolicy(s, "binds: 5", "vendor_tlvs: true, keep_texts: true"), 200)
 		s.fault(aliyunsim.Fault{Kind: aliyunsim.FaultBusiness, Code: "isv.MOBILE_NUMBER_ILLEGAL", Count: 2})
 		esme := s.Bind("test", smpp.Transmitter)
-		for _, phone := range []int{0, 1, 0} { // The client itself repeats one of the two failed messages.
+		submitLong(esme, keptPhone(0), welcomeText)
+		wait(t, t.Context(), 10*time.Second)
+		for _, phone := range []int{1, 0} { // The client itself repeats one of the two failed messages.
 			esme.MustSubmit(keptPhone(phone), "", nameWelcome)
 			wait(t, t.Context(), 10*time.Second)
 		}
@@ -105,6 +111,79 @@ func TestResendFollowsAReplacedTemplate(t *testing.T) {
 		Want(t, "resent messages", resendFailed(s), 1)
 		wantSMS(s, 2)
 		Want(t, "template", s.Sim.Ledger()[1].Template, "SMS_6")
+	})
+}
+
+func TestKeptTextKnowsARepeatUnderAFormerTemplate(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		s, user := startTemplateWork(t)
+		postPolicy(s, twinPolicy(s, "system_id: otp,", "system_id: otp, vendor_tlvs: true, keep_unmatched: true,"), 200)
+		esme := s.Bind("otp", smpp.Transmitter)
+		esme.MustSubmit(keptPhone(0), welcomeText)
+		esme.MustSubmit(keptPhone(1), welcomeText)
+		user.expect(200, `POST /v1/templates {"template":"SMS_5","accounts":["otp"]}`)
+		esme.MustSubmit(keptPhone(0), "", nameWelcome)
+		wait(t, t.Context(), time.Minute)
+		user.browse(200, "/accounts/otp/kept").shows(`data-unsent="1"`)
+
+		user.expect(200, addWelcomeTwin, replaceWelcome)
+		user.browse(200, "/accounts/otp/kept").submit(200, "Send 1")
+		wantSMS(s, 2)
+	})
+}
+
+func TestLimitedUserSeesAndCancelsAFormerTemplate(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		s, _ := startTemplateWork(t)
+		site := markedSite{System: s, root: rootOf(s)}
+		postPolicy(s, twinPolicy(s), 200)
+		setApproval(s, "SMS_5", aliyunsim.StatusNotPass)
+		esme := s.Bind("test", smpp.Transmitter)
+		esme.MustSubmit(keptPhone(0), welcomeText)
+		site.root.expect(200, `POST /v1/brakes {"kind":"template","name":"SMS_5"}`, replaceWelcome)
+		esme.MustSubmit(keptPhone(1), welcomeText)
+		awaitProblem(s, "Braked", "SMS_5")
+
+		site.root.add("boss", "admin", true)
+		owner, stranger := site.user("owner", "operate", "test"), site.user("stranger", "operate", "otp")
+		for _, request := range []string{"GET /v1/brakes", "GET /v1/problems"} {
+			wantTexts(t, owner.expect(200, request).body, "SMS_5")
+			wantTexts(t, stranger.expect(200, request).body, "!SMS_5")
+		}
+		for code, want := range map[string]string{"SMS_5": "1", "SMS_6": "2"} {
+			preview := owner.expect(200, `POST /v1/cancel {"account":"test","dry_run":true,"template":"`+code+`"}`)
+			Want(t, "messages of "+code, preview.field("messages"), want)
+		}
+	})
+}
+
+func TestRefusedSuccessorRaisesAnAlarm(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		s, user := startTemplateWork(t)
+		setApproval(s, "SMS_5", aliyunsim.StatusNotPass)
+		s.Bind("otp", smpp.Transmitter).MustSubmit(Phone, welcomeText)
+		s.fault(aliyunsim.Fault{Kind: aliyunsim.FaultBusiness, Code: "isv.SMS_TEMPLATE_ILLEGAL"})
+		user.expect(200, addWelcomeTwin, replaceWelcome)
+		wantSMS(s, 0)
+		awaitProblem(s, "TemplateBlocked", "SMS_6")
+	})
+}
+
+func TestFollowedFileNeedsAFitSuccessor(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		file := filepath.Join(t.TempDir(), "policy.yaml")
+		s := StartSystem(t, watching(file))
+		renamed := strings.ReplaceAll(string(s.Opts.Policy), "SMS_100000001", "SMS_9")
+		writeSuccessor := func(code string) {
+			s.Opts.Policy = []byte(renamed + "former_templates: [{code: SMS_100000001, use: " + code + "}]\n")
+			Want(t, "WriteFile error", os.WriteFile(file, s.Opts.Policy, 0o600), nil)
+		}
+		writeSuccessor("SMS_100000003")
+		Want(t, "policy version with another text", versionAfterPolls(s, 3), 1)
+		s.restart()
+		Want(t, "policy version after a restart", versionAfterPolls(s, 3), 1)
+		writeSuccessor("SMS_9")
+		Want(t, "policy version with the same text", versionAfterPolls(s, 3), 2)
 	})
 }
 
