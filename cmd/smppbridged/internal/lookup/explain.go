@@ -4,11 +4,9 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"sync"
 	"time"
 
 	"smppbridge/cmd/internal/adminapi"
-	"smppbridge/cmd/internal/policytext"
 	"smppbridge/cmd/smppbridged/internal/audit"
 	"smppbridge/configs"
 	"smppbridge/store"
@@ -53,11 +51,10 @@ func (m Messages) Explain(ctx context.Context, a *adminapi.Message) {
 
 // underOneCode renames the pauses of the templates that former_templates links with the given code.
 func (m Messages) underOneCode(pauses []audit.Pause, code string) []audit.Pause {
-	doc := sync.OnceValue(func() *configs.Policy { return policytext.Parse(m.Store.Policy().Doc) })
 	pauses = slices.Clone(pauses)
 	for i, p := range pauses {
 		hasOtherCode := p.Kind == "template" && p.Name != code
-		if hasOtherCode && doc().CurrentTemplate(p.Name) == doc().CurrentTemplate(code) {
+		if hasOtherCode && m.Cache.sameTemplate(m.Store, p.Name, code) {
 			pauses[i].Name = code
 		}
 	}
