@@ -16,9 +16,6 @@ func (l *Language) HiddenWarning(h adminapi.HiddenTemplate) string {
 	return warning
 }
 
-// AdvisesReplacement reports whether the advice for a receipt's err is to replace the template.
-func AdvisesReplacement(err string) bool { return findAdvice(failureAdvice, err).staff == "attribute" }
-
 // An UnfitValue names the variable that has refused a value of a text whose wording has a template.
 type UnfitValue struct{ Template, Variable string }
 

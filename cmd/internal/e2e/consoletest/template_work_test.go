@@ -29,7 +29,7 @@ func TestReplacingATemplate(t *testing.T) {
 		send(1, "Tom")
 		b.reloadUntil(h.console()+"/messages?err=037", "tbody a", "")
 		b.follow("tbody a", "")
-		b.see("#verdict a", old)
+		b.see("#verdict", b.say("wider variable", "变量属性更宽"))
 		b.inspect()
 
 		// The wording is reviewed again, with a wider variable.

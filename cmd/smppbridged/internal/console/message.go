@@ -67,11 +67,6 @@ func messagePage(r *request) error {
 	v.TemplateName = templateName(approvals[v.Template])
 	t, err := adminapi.GetTemplate.Call(r.Context(), shared{r, statusInterval}, adminapi.Empty{}, nil, cmp.Or(v.Template, "-"))
 	v.TemplateGone = statusOf(err) == http.StatusNotFound
-	mayReplace := wording.AdvisesReplacement(v.Err) && !v.TemplateGone && r.mayOpen(removalURL(v.Template))
-	if mayReplace {
-		v.Verdict.Button = &link{r.t("hidden.remove", v.Template), removalURL(v.Template), true}
-		v.Verdict.Quiet = true // The new template comes first.
-	}
 	r.suggestReplacement(&v.Verdict, v.Err, v.Sign)
 	if v.KeepsTexts = r.console.cfg.Texts; live.Kept != nil {
 		v.addKept(r, live.Kept)

@@ -82,8 +82,8 @@ func TestReplacedTemplateIsUsed(t *testing.T) {
 			return user.browse(200, "/messages/"+id)
 		}
 		pageOf("王伟您好，欢迎入职。").shows("!" + removal)
-		pageOf("Tom您好，欢迎入职。").shows("037", "wider variable", removal)
-		pageOf(text).shows("044", "wider variable", removal)
+		pageOf("Tom您好，欢迎入职。").shows("037", "wider variable", "!"+removal)
+		pageOf(text).shows("044", "wider variable", "!"+removal)
 
 		user.browse(200, removal).shows("first add the new one")
 		user.browse(200, "/templates/SMS_6/add", "account", "otp").shows(warning, "may be refused: slow", removal, "verdict warn")
