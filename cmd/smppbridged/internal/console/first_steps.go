@@ -1,11 +1,8 @@
 package console
 
 import (
-	"maps"
 	"slices"
-	"strings"
 
-	"smppbridge/bridge/outcome"
 	"smppbridge/bridge/ref"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/store/journal"
@@ -20,7 +17,6 @@ type firstSteps struct {
 	Steps     []firstStep // empty if none remains
 	Remaining int
 	Move      link
-	Asked     string // the routes whose reports come only by asking
 }
 
 type firstStep struct {
@@ -36,13 +32,7 @@ func (v firstSteps) next() firstStep {
 // firstSteps returns nothing if the node cannot answer, because Overview then has worse to report.
 func (r *request) firstSteps() (v firstSteps) {
 	status, err := adminapi.GetStatus.Call(r.Context(), shared{r, statusInterval}, adminapi.Empty{}, nil)
-	if err != nil {
-		return v
-	}
-	asked := slices.DeleteFunc(slices.Sorted(maps.Keys(status.ReportSources)), func(route string) bool {
-		return status.ReportSources[route] != outcome.ReportsAsked
-	})
-	if v.Asked = strings.Join(asked, ", "); status.Store.NextNumber > newUntil {
+	if err != nil || status.Store.NextNumber > newUntil {
 		return v
 	}
 	// The journal can be older than the cluster. It also shows the clients that are not bound now.

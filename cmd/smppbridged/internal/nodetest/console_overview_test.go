@@ -14,7 +14,7 @@ func TestConsoleOverview(t *testing.T) {
 		s.admin("GET", "/v1/cluster/snapshot")
 		s.Eventually("the backup is recorded", func() bool { return s.Store.RecordCount("backup") > 0 })
 		guest := userAt(t, s.HTTPAddr.String())
-		guest.browse(200, "/").shows(`<a href="/test">Send a test</a><p>`, "Connect a client</a>", "Add the first user</a>", "!All is well", "!only through polling")
+		guest.browse(200, "/").shows(`<a href="/test">Send a test</a><p>`, "Connect a client</a>", "Add the first user</a>", "!All is well")
 		c := s.Bind("test", smpp.Transceiver)
 		c.Receipt(c.MustSubmit(Phone, "hello"))
 		s.HangUp()
@@ -23,7 +23,7 @@ func TestConsoleOverview(t *testing.T) {
 		_, err := s.Cluster.Propose(t.Context(), &store.Put{Items: []store.PutItem{{Space: "reports", Key: "sim", Value: []byte("asked")}}})
 		Want(t, "error of Propose", err, nil)
 		viewer, _ := s.addStaff()
-		viewer.browse(200, "/").shows("!Connect a client", "!to set up", `!href="/test"`, "reports of route sim arrive only through polling", "SmsReport",
+		viewer.browse(200, "/").shows("!Connect a client", "!to set up", `!href="/test"`, "!SmsReport",
 			"rate 100.0%<", `href="/accounts/test"`, `<path class="f-d"`, `data-refresh="10"`, "!overview.", "!traffic.")
 		viewer.with("Accept-Language", "zh").browse(200, "/?updates=off").shows("送达率", "已停止刷新", "!data-refresh")
 	})
