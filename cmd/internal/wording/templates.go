@@ -20,7 +20,8 @@ func (l *Language) HiddenWarning(h adminapi.HiddenTemplate) string {
 type UnfitValue struct{ Template, Variable string }
 
 // These match the stored details of such a refusal, whose released reason is that of a missing
-// template. The first must match the whole detail, because a further part names another cause.
+// template or a malformed field. The first must match the whole detail, because a further part
+// names another cause.
 var (
 	unfitDetail = regexp.MustCompile(`^(?:variable_refused|bad_character): template ([^;]+), variable ([^;]+)$`)
 	shortenCure = regexp.MustCompile(`; if the variable (\S+) of (\S+) is free text,`)

@@ -7,7 +7,6 @@ import (
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/alerts"
 	"smppbridge/cmd/internal/refusals"
-	"smppbridge/cmd/internal/wording"
 )
 
 // A trouble has the problems of a page, and the refusals of the last hour.
@@ -37,7 +36,7 @@ func (t trouble) worst(r *request) (v verdict, rest problemList) {
 		rest.Rows[i] = t.refine(r, rest.Rows[i])
 	}
 	refusal, named := t.refusalRow(r, rest.Rows)
-	rest = rest.folded()
+	rest = rest.folded().withoutRepeats()
 	if named {
 		at := 0
 		if len(rest.Rows) > 0 && !rest.Rows[0].yields() {
@@ -64,57 +63,12 @@ func (t trouble) worst(r *request) (v verdict, rest problemList) {
 	return v, rest
 }
 
-// refine gives a problem about refusals their reason and its cure, if the last hour shows one.
+// refine adds to a problem what the records show about it.
 func (t trouble) refine(r *request, p problemRow) problemRow {
-	for _, g := range t.lost {
-		if g.Account != p.Object {
-			continue
-		}
-		_, hasUnfit := t.refused.unfit[g]
-		explains := p.Alert.Cure == alerts.SeeRefusals || p.Alert.Cure == alerts.AddTemplates && hasUnfit
-		if !explains {
-			continue
-		}
-		p.Cure = t.cureOf(r, g)
-		p.Links = t.besideCure(r, g)
-		if p.Cure.topic == topicValues {
-			p.NextStep = r.t("unfit.next")
-		}
-		p.NextStep = r.t("refusals.main_reason", t.reasonOf(r, g), p.NextStep)
-		return p
+	if describesRefusals(p) {
+		return t.withReasons(r, p)
 	}
-	return t.withUnknownCause(r, p)
-}
-
-// refusalRow counts the lost refusals, and names the largest group to whose cure no problem leads.
-// It returns false if there is none.
-func (t trouble) refusalRow(r *request, problems []problemRow) (problemRow, bool) {
-	for _, g := range t.lost {
-		c := t.cureOf(r, g)
-		if slices.ContainsFunc(problems, func(p problemRow) bool { return p.Cure.link == c.link }) {
-			continue
-		}
-		total, reason := t.refused.Total, t.reasonOf(r, g)
-		first, last := wording.MinuteOnDay(g.First, r.now), wording.MinuteOnDay(g.Last, r.now)
-		row := problemRow{Serious: true, Sentence: r.t("refusals.sentence", total.Lost), URL: accountURL(g.Account), Cure: c, Links: t.besideCure(r, g)}
-		if total.AtLeast {
-			row.Sentence = r.t("refusals.at_least", total.Lost)
-		}
-		if row.NextStep = r.t("refusals.whose", g.Account, reason); len(t.lost) > 1 {
-			row.NextStep = r.t("refusals.part", g.Count, g.Account, reason)
-		}
-		when := r.t("refusals.between", first, last)
-		if first == last {
-			when = r.t("refusals.at", last)
-		}
-		row.NextStep = r.t("refusals.detail", row.NextStep, when)
-		row.Here = accountURL(g.Account) == r.URL.EscapedPath()
-		if t.exists != nil && !t.exists(g.Account) {
-			row.Cure, row.Here = r.refusalList(g), true
-		}
-		return row, true
-	}
-	return problemRow{}, false
+	return p
 }
 
 // well returns the verdict for a page without any trouble. Only complete counts show that no

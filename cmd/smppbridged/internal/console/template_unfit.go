@@ -5,7 +5,6 @@ import (
 	"context"
 	"net/http"
 	"net/url"
-	"slices"
 	"time"
 
 	"smppbridge/cmd/internal/adminapi"
@@ -16,7 +15,8 @@ import (
 )
 
 // A value that does not fit its variable is refused with the same reason as a text without a
-// template. The counts have only that reason, so the newest records tell the two apart.
+// template or, in params, as a malformed field. The counts have only that reason, so the newest
+// records tell the causes apart.
 const (
 	unfitSample = 50                     // records of each group
 	unfitWithin = 500 * time.Millisecond // for all groups, so that a slow node does not hold up a page
@@ -35,8 +35,8 @@ func (r *request) findUnfit(groups []refusals.Group) map[refusals.Group]unfitGro
 	defer cancel()
 	found := map[refusals.Group]unfitGroup{}
 	for _, g := range groups {
-		isAboutText := g.Reason == "no_template" || g.Reason == "bad_length"
-		if !isAboutText || ctx.Err() != nil {
+		mayBeUnfit := g.Reason == "no_template" || g.Reason == "bad_length" || g.Reason == "bad_field"
+		if !mayBeUnfit || ctx.Err() != nil {
 			continue
 		}
 		key := r.cacheKey("unfit", g.Reason+" "+g.Account, statusInterval)
@@ -90,25 +90,10 @@ func (t trouble) cureOf(r *request, g refusals.Group) cure {
 	return r.refusalCure(g)
 }
 
-// besideCure returns the link to the variables for a group whose cure is about its other causes.
-func (t trouble) besideCure(r *request, g refusals.Group) []link {
-	u := t.refused.unfit[g]
-	if to := r.variablesLink(u.Template, g.Account); u.mixed && to.Allowed {
-		return []link{to}
-	}
-	return nil
-}
-
-// withUnknownCause offers the explain form for a problem that concatenated messages can raise, unless
-// refusals show its cause. Such a message fails after it is accepted, so it has no refusal record.
-func (t trouble) withUnknownCause(r *request, p problemRow) problemRow {
-	isUnmatched := p.Alert.Cure == alerts.AddTemplates
-	mayBeConcatenated := isUnmatched || p.Alert.Name == "AccountRefused"
-	hasRecords := slices.ContainsFunc(t.lost, func(g refusals.Group) bool { return g.Account == p.Object && g.Reason == "no_template" })
-	if !mayBeConcatenated || hasRecords {
-		return p
-	}
-	if isUnmatched {
+// withUnknownCause offers the explain form for a problem about refusals that have no records. A
+// concatenated message has none, because it fails after it is accepted.
+func (r *request) withUnknownCause(p problemRow) problemRow {
+	if p.Alert.Cure == alerts.AddTemplates {
 		p.Cure.topic = topicUnmatched
 	}
 	p.Links = []link{{r.t("variables.try"), explainURL(p.Object), true}}

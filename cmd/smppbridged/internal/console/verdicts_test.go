@@ -298,6 +298,30 @@ func TestFurtherTroubleFollowsTheVerdict(t *testing.T) {
 	wantTexts(t, "another cure on the same page", further(s), "201 submits were refused", "Raise the limit")
 }
 
+func TestRefusalsHaveOneBox(t *testing.T) {
+	const box = "submits were refused in the last"
+	ofAnother := refusalsOf("no_template")
+	ofAnother.Groups[0].Account = "b"
+	for _, c := range []struct {
+		problems string
+		refused  refusals.Counts
+		want     []string
+	}{
+		{"AccountRefused", refusalsOf("no_template", "bad_number", "daily_quota"), []string{"!" + box, "Also: Not a mobile number", "Raise the limit"}},
+		{"AccountRefused TextsUnmatched", ofAnother, []string{box, "!Main reason", `!class="effects"`}},
+		{"AccountRefused TextsUnmatched", refusalsOf("no_template"), []string{`!class="alerts"`, "wrong values for it</summary>"}},
+		{"AccountRefused TextsUnmatched", refusalsOf("bad_number", "no_template"), []string{`!class="alerts"`}},
+		{"AccountRefused BudgetSpent", refusalsOf("budget"), []string{"!" + box, `!class="effects"`}},
+		{"TextsUnmatched", refusalsOf("bad_field"), []string{box, "A field is malformed", "!/variables"}},
+		{"SubmitsRefused", refusalsOf("overloaded", "unavailable"), []string{"!" + box}},
+		{"SubmitsRefused TemplateWithdrawn", refusalsOf("bad_number"), []string{box}},
+		{"TemplateWithdrawn", refusalsOf("template_withdrawn"), []string{"!" + box}},
+	} {
+		s := site{problems: problemsNamed(strings.Fields(c.problems)...), refused: c.refused}
+		wantTexts(t, c.problems+" with "+c.refused.Groups[0].Reason, s.open(t, "/"), c.want...)
+	}
+}
+
 func TestCauseLeadsAndFoldsItsEffects(t *testing.T) {
 	effectsOf := regexp.MustCompile(`(?s)<div class="effects">.*?</div>`)
 	further := regexp.MustCompile(`(?s)<ul class="alerts">.*?</ul>`)

@@ -123,6 +123,36 @@ func TestUnfitValueLeadsToItsVariable(t *testing.T) {
 	}
 }
 
+func TestUnfitParamLeadsToItsVariable(t *testing.T) {
+	const box = "refused in the last 60 minutes"
+	params := func(m *smpp.SubmitSM) {
+		m.TLVs = m.TLVs.With(0x1400, "SMS_7").With(0x1401, `{"summary":"主机10.0.0.7宕机","count":"5"}`)
+	}
+	InFakeTime(t, func(t *testing.T) {
+		s, user := startTemplateWork(t)
+		c := s.Bind("otp", smpp.Transceiver)
+		pagesShow := func(texts ...string) {
+			t.Helper()
+			wait(t, t.Context(), time.Minute)
+			for _, path := range []string{"/", "/accounts/otp"} {
+				user.browse(200, path).shows(append(texts, alarmVariables, "!A field is malformed")...)
+			}
+		}
+		c.submit(Phone, "", params)
+		pagesShow("A value does not fit the variable summary", "!Add the templates")
+
+		wait(t, t.Context(), 30*time.Minute) // The warning ends.
+		c.submit("123", "")
+		c.submit("124", "")
+		pagesShow(box, "otp: Not a mobile number")
+
+		for i := range 20 {
+			c.submit(Phone, "明日停水"+strconv.Itoa(i))
+		}
+		pagesShow("!"+box, "Main reason: No template", "Also: A value does not fit", "Add the templates")
+	})
+}
+
 func TestUnmatchedConcatenatedMessageNamesBothCauses(t *testing.T) {
 	InFakeTime(t, func(t *testing.T) {
 		const explain = "/templates?account=otp#explain"

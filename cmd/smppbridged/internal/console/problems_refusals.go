@@ -1,0 +1,157 @@
+package console
+
+import (
+	"slices"
+
+	"smppbridge/bridge/refusal"
+	"smppbridge/cmd/internal/alerts"
+	"smppbridge/cmd/internal/refusals"
+	"smppbridge/cmd/internal/wording"
+)
+
+// maxFurtherCures limits the links to other cures in a box about refusals.
+const maxFurtherCures = 3
+
+// describesRefusals reports whether a problem is about an account's refusals, whose reasons only
+// the records show.
+func describesRefusals(p problemRow) bool {
+	return p.Alert.Cure == alerts.SeeRefusals || p.Alert.Cure == alerts.AddTemplates
+}
+
+// covers reports whether a problem is about a group of refusals.
+func (t trouble) covers(p problemRow, g refusals.Group) bool {
+	_, hasUnfit := t.refused.unfit[g]
+	isUnmatched := hasUnfit || g.Reason == "no_template"
+	switch p.Alert.Name {
+	case "AccountRefused":
+		return g.Account == p.Object
+	case "TextsUnmatched":
+		return g.Account == p.Object && isUnmatched
+	case "SubmitsRefused":
+		return g.Reason == "overloaded" || g.Reason == "unavailable"
+	case "TemplateWithdrawn":
+		return g.Reason == refusal.Withdrawn.Name
+	}
+	return false
+}
+
+// withReasons gives a problem the reasons and cures of its refusals, if the last hour has any.
+func (t trouble) withReasons(r *request, p problemRow) problemRow {
+	groups := slices.DeleteFunc(slices.Clone(t.lost), func(g refusals.Group) bool { return !t.covers(p, g) })
+	if len(groups) == 0 {
+		return r.withUnknownCause(p)
+	}
+	p.Cure = t.cureOf(r, groups[0])
+	p.Links = t.furtherCures(r, groups)
+	if p.Cure.topic == topicValues {
+		p.NextStep = r.t("unfit.next")
+	}
+	reasons := t.reasonOf(r, groups[0])
+	named := []string{reasons}
+	for _, g := range groups[1:] {
+		reason := t.reasonOf(r, g)
+		if !slices.Contains(named, reason) {
+			named = append(named, reason)
+			reasons = r.t("refusals.also", reasons, reason)
+		}
+	}
+	p.NextStep = r.t("refusals.main_reason", reasons, p.NextStep)
+	return p
+}
+
+// furtherCures returns the links that accompany the cure of the first group: the variables of all
+// groups, and then the other cures for its account. The table of reasons links to their lists.
+func (t trouble) furtherCures(r *request, groups []refusals.Group) []link {
+	var variables, others []link
+	for _, g := range groups {
+		if u, found := t.refused.unfit[g]; found {
+			to := r.variablesLink(u.Template, g.Account)
+			to.Label = r.t("cure.variables_of", u.Template)
+			variables = append(variables, to)
+		}
+		if g.Account != groups[0].Account {
+			continue
+		}
+		if c := t.cureOf(r, g); c != r.refusalList(g) {
+			others = append(others, c.link)
+		}
+	}
+	var links []link
+	offered := map[string]bool{t.cureOf(r, groups[0]).URL: true}
+	for _, to := range slices.Concat(variables, others) {
+		if to.Allowed && !offered[to.URL] {
+			offered[to.URL] = true
+			links = append(links, to)
+		}
+	}
+	return links[:min(len(links), maxFurtherCures)]
+}
+
+// withoutRepeats folds a problem about an account's refusals into an earlier one that offers its cure.
+func (l problemList) withoutRepeats() problemList {
+	var rows []problemRow
+	for _, p := range l.Rows {
+		i := slices.IndexFunc(rows, p.repeats)
+		if i < 0 {
+			rows = append(rows, p)
+		} else {
+			rows[i].Effects.Rows = append(rows[i].Effects.Rows, p)
+		}
+	}
+	l.Rows = rows
+	return l
+}
+
+func (p problemRow) repeats(earlier problemRow) bool {
+	isSameTrouble := describesRefusals(p) && describesRefusals(earlier) && p.Object == earlier.Object
+	isCure := func(to link) bool { return to.URL == p.Cure.URL }
+	return isSameTrouble && (isCure(earlier.Cure.link) || slices.ContainsFunc(earlier.Links, isCure))
+}
+
+// unreported returns the lost refusals that no problem covers, and to whose cure none leads.
+func (t trouble) unreported(r *request, problems []problemRow) []refusals.Group {
+	return slices.DeleteFunc(slices.Clone(t.lost), func(g refusals.Group) bool {
+		c := t.cureOf(r, g)
+		return slices.ContainsFunc(problems, func(p problemRow) bool { return t.covers(p, g) || p.Cure.link == c.link })
+	})
+}
+
+// refusalRow counts the lost refusals, and names the largest unreported group. It returns false if
+// there is none.
+func (t trouble) refusalRow(r *request, problems []problemRow) (problemRow, bool) {
+	groups := t.unreported(r, problems)
+	if len(groups) == 0 {
+		return problemRow{}, false
+	}
+	g := groups[0]
+	total := t.refused.Total
+	row := problemRow{
+		Serious: true, Sentence: r.t("refusals.sentence", total.Lost), NextStep: t.describe(r, g),
+		URL: accountURL(g.Account), Cure: t.cureOf(r, g), Links: t.furtherCures(r, groups),
+	}
+	if total.AtLeast {
+		row.Sentence = r.t("refusals.at_least", total.Lost)
+	}
+	row.Here = row.URL == r.URL.EscapedPath()
+	if t.exists != nil && !t.exists(g.Account) {
+		row.Cure = r.refusalList(g)
+		row.Links = nil
+		row.Here = true
+	}
+	return row, true
+}
+
+// describe says whose submits were refused, why and when.
+func (t trouble) describe(r *request, g refusals.Group) string {
+	reason := t.reasonOf(r, g)
+	whose := r.t("refusals.whose", g.Account, reason)
+	if len(t.lost) > 1 {
+		whose = r.t("refusals.part", g.Count, g.Account, reason)
+	}
+	first, last := wording.MinuteOnDay(g.First, r.now), wording.MinuteOnDay(g.Last, r.now)
+	when := r.t("refusals.between", first, last)
+	if first == last {
+		when = r.t("refusals.at", last)
+	}
+	return r.t("refusals.detail", whose, when)
+}
