@@ -137,6 +137,17 @@ func (r *request) refusalList(g refusals.Group) cure {
 	return cure{link: link{r.t("cure.refusals"), refusedURL(g.Account, g.Reason, g.First.Truncate(time.Minute), time.Time{}), true}}
 }
 
+// unregisteredMessages links to the recent messages with err 111, unless there are surely none.
+func (r *request) unregisteredMessages() []link {
+	const days = 4 // The warning lasts a day, and a delivery report can take three.
+	f := journal.Filter{State: journal.StateFailed, Err: "111", Since: journal.DayOf(r.now).Start().AddDate(0, 0, -days)}
+	counts, err := r.sharedCounts(everyMinute, f)
+	if err == nil && counts.Total.Failed == 0 {
+		return nil
+	}
+	return []link{{r.t("cure.failed"), messagesURL(f), true}}
+}
+
 // mayOpen reports whether the user's role and accounts allow a page.
 func (r *request) mayOpen(target string) bool {
 	to, err := url.Parse(target)

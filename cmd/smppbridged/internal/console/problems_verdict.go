@@ -68,6 +68,9 @@ func (t trouble) refine(r *request, p problemRow) problemRow {
 	if describesRefusals(p) {
 		return t.withReasons(r, p)
 	}
+	if p.Alert.Name == "SignatureUnregistered" {
+		p.Links = slices.Concat(p.Links, r.unregisteredMessages())
+	}
 	return p
 }
 

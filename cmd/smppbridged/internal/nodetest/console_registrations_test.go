@@ -21,7 +21,7 @@ func TestConsoleShowsRefusedRegistration(t *testing.T) {
 		s.restart()
 		awaitProblem(s, "SignatureUnregistered", "")
 		c := userAt(t, s.HTTPAddr.String())
-		c.browse(200, "/templates").shows("is not registered at a carrier", "China Telecom", ">registered<", ">rejected<", "资质不符", "!<u>")
+		c.browse(200, "/templates").shows("is not registered at a carrier", "China Telecom", ">registered<", ">rejected<", "资质不符", "!<u>", "!err=111")
 		c.with("Accept-Language", "zh").browse(200, "/templates").shows("未完成运营商实名报备", "中国电信", "报备失败")
 	})
 }
@@ -44,7 +44,13 @@ func TestUnregisteredPortIsAWarningForADay(t *testing.T) {
 		s.playEvent(sitetest.Delivered, "13900000003")
 		s.HangUp()
 		Want(t, "listed after err 111", isListed(), true)
-		userAt(t, s.HTTPAddr.String()).browse(200, "/templates").shows("In the last 24 hours, messages failed with err 111")
+		user := userAt(t, s.HTTPAddr.String())
+		for _, path := range []string{"/", "/templates"} {
+			page := user.browse(200, path)
+			page.shows("In the last 24 hours, messages failed with err 111")
+			list := page.submatch(`href="([^"]*err=111[^"]*)">See the failed messages`)
+			user.browse(200, list).shows("*0002", "!*0001", "!*0003")
+		}
 
 		s.stopFor(23 * time.Hour)
 		Want(t, "listed after 23 hours", isListed(), true)
