@@ -11,6 +11,7 @@ import (
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/refusal"
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/refusals"
 	"smppbridge/cmd/internal/wording"
 	"smppbridge/smpp/smpptrace"
 	"smppbridge/store/journal"
@@ -25,8 +26,6 @@ type accountView struct {
 	Done           string      // confirmation of the user's last action, such as cancelling messages
 	Problems       problemList // those that the verdict does not name
 	Traffic        traffic
-	Refusals       []refusalRow
-	Faults         []accounts.Problem // refused binds and failed deliveries
 	Limits         []limitRow
 	Pause          pausePanel
 	Prefixes       []pausedPrefix
@@ -38,10 +37,16 @@ type accountView struct {
 	Test              link
 	Forms             []link
 	Client            clientView
-	CountedSince      string // the period of Refusals and Faults
 	OldSessions       int    // the number of sessions that use an old password
 	OldUse            string // says when that password was last used
 	Unpriced          string // the classes that the budget does not count
+}
+
+// otherReasons continues an account's table of reasons. Its rows do not depend on the chosen period.
+type otherReasons struct {
+	Period   string
+	Faults   []accounts.Problem // refused binds and failed deliveries
+	Refusals []refusalRow       // only the reasons that the chosen period lacks
 }
 
 type refusalRow struct {
@@ -70,17 +75,7 @@ func accountPage(r *request) error {
 	v.Traffic = r.traffic(when, journal.Filter{Account: id})
 	v.Traffic.markFigures(problems.about(adminapi.KindAccount, id))
 	v.Client = newClientView(r, id)
-	v.CountedSince = r.t("account.day")
-	if !report.RefusedSince.IsZero() {
-		v.CountedSince = r.t("account.since_start", wording.MinuteOnDay(report.RefusedSince, r.now))
-	}
-	for _, p := range a.Problems {
-		if p.Operation == refusal.OpSubmit {
-			v.Refusals = append(v.Refusals, refusalRow{p, refusedURL(id, p.Reason, r.now.Add(-24*time.Hour), time.Time{})})
-		} else {
-			v.Faults = append(v.Faults, p)
-		}
-	}
+	v.Traffic.Others = v.otherReasons(r)
 	v.Pause = newPausePanel(r, policy.PauseAccount, id, a.Pause)
 	v.Cancel = cancelPanel(r, a)
 	v.Prefixes, v.PauseError = pausedPrefixes(r, id)
@@ -111,4 +106,22 @@ func accountPage(r *request) error {
 		}
 	}
 	return r.render(page{Template: "account.html", Title: r.t("account.title", id), Refresh: statusInterval, View: v})
+}
+
+func (v *accountView) otherReasons(r *request) otherReasons {
+	others := otherReasons{Period: r.t("account.day")}
+	if since := v.Report.RefusedSince; !since.IsZero() {
+		others.Period = r.t("account.since_start", wording.MinuteOnDay(since, r.now))
+	}
+	for _, p := range v.Account.Problems {
+		isListed := slices.ContainsFunc(v.Traffic.Refused.byReason, func(g refusals.Group) bool { return g.Reason == p.Reason })
+		switch {
+		case p.Operation != refusal.OpSubmit:
+			others.Faults = append(others.Faults, p)
+		case !isListed:
+			list := refusedURL(v.Account.SystemID, p.Reason, r.now.Add(-24*time.Hour), time.Time{})
+			others.Refusals = append(others.Refusals, refusalRow{p, list})
+		}
+	}
+	return others
 }

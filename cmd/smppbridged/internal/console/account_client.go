@@ -47,6 +47,11 @@ func newClientView(r *request, id string) clientView {
 	return v
 }
 
+// OnlyHTTP reports whether the account's client can connect only to the HTTP API.
+func (v clientView) OnlyHTTP() bool {
+	return slices.Equal(v.Protocols, []string{adminapi.ProtocolHTTP})
+}
+
 // uses reports whether the account may send with a template.
 func (v clientView) uses(code string) bool {
 	return slices.ContainsFunc(v.Templates, func(t adminapi.Template) bool { return t.Code == code })

@@ -72,7 +72,7 @@ func (v *accountView) withoutTrouble(r *request, own trouble, others problemList
 // lastTurnedAway returns when the client may last have been refused before it could submit. No count
 // of refused submits has these attempts. Refused binds do not matter while the account has a session.
 func (v *accountView) lastTurnedAway() (last time.Time) {
-	for _, p := range v.Faults {
+	for _, p := range v.Account.Problems {
 		if (p.Operation == refusal.OpHTTP || p.Operation == refusal.OpBind && v.Account.Bound == 0) && p.Last.After(last) {
 			last = p.Last
 		}

@@ -34,8 +34,9 @@ type traffic struct {
 	Usual       usualTraffic
 	Figures     []figure // the accepted messages, the states that they add up from, and the refusals
 	Chart       barChart
-	Reasons     []reasonRow // the most frequent first, but harmless refusals last
-	noTemplate  []string    // notes below the failed messages
+	Reasons     []reasonRow  // the most frequent first, but harmless refusals last
+	Others      otherReasons // only on an account's page
+	noTemplate  []string     // notes below the failed messages
 
 	// A refusal has no template, so the traffic of a template has no refusals.
 	HasRefusals  bool

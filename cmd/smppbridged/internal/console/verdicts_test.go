@@ -399,6 +399,33 @@ func TestChecksAndStates(t *testing.T) {
 	}
 }
 
+func TestAccountListsEachReasonOnce(t *testing.T) {
+	s := site{refused: refusalsOf("bad_number"), account: `,"problems":` + encoded(t, []accounts.Problem{
+		{Operation: refusal.OpSubmit, Reason: "bad_number"},
+		{Operation: refusal.OpSubmit, Reason: "daily_quota"},
+		{Operation: refusal.OpBind, Reason: "password"},
+	})}
+	section := regexp.MustCompile(`(?s)<section id="reasons".*?</section>`).FindString(s.open(t, "/accounts/a"))
+	for _, text := range []string{"<table", "Not a mobile number", "The daily quota is used up", "Bind refused"} {
+		if n := strings.Count(section, text); n != 1 {
+			t.Errorf("%q appears %d times, want once in %s", text, n, section)
+		}
+	}
+}
+
+func TestHTTPAccountHasNoEmptySessions(t *testing.T) {
+	const sessions = `id="sessions"`
+	for _, c := range []struct{ protocols, binds, want string }{
+		{`"http"`, "", "!" + sessions},
+		{`"http"`, `{"node":"n1"}`, sessions},
+		{`"smpp","http"`, "", sessions},
+	} {
+		client := map[string]string{"/v1/accounts/a/client": `{"protocols":[` + c.protocols + `]}`}
+		s := site{account: `,"http":true,"binds":[` + c.binds + `]`, answers: client}
+		wantTexts(t, c.protocols+c.binds, s.open(t, "/accounts/a"), c.want)
+	}
+}
+
 func TestOnlyUnhealthyNodesAndRoutesGetTables(t *testing.T) {
 	wantTexts(t, "healthy", site{}.open(t, "/"), "!node-table", "!route-table")
 	down := map[string]string{"/v1/cluster": `{"members":[{"heard_ms":-1}]}`, "/v1/routes": `{"routes":[{"circuit":"open"}]}`}
