@@ -2,6 +2,7 @@ package console
 
 import (
 	"slices"
+	"strings"
 
 	"smppbridge/bridge/refusal"
 	"smppbridge/cmd/internal/alerts"
@@ -24,7 +25,9 @@ func (t trouble) covers(p problemRow, g refusals.Group) bool {
 	isUnmatched := hasUnfit || g.Reason == "no_template"
 	switch p.Alert.Name {
 	case "AccountRefused":
-		return g.Account == p.Object
+		// The warning recalls only invalid submits, and must not hide a limit that is used up now.
+		isInvalid := isUnmatched || strings.HasPrefix(g.Reason, "bad_") || g.Reason == refusal.NumberNotAllowed.Name
+		return g.Account == p.Object && (p.Serious || isInvalid)
 	case "TextsUnmatched":
 		return g.Account == p.Object && isUnmatched
 	case "SubmitsRefused":

@@ -320,6 +320,11 @@ func TestRefusalsHaveOneBox(t *testing.T) {
 		s := site{problems: problemsNamed(strings.Fields(c.problems)...), refused: c.refused}
 		wantTexts(t, c.problems+" with "+c.refused.Groups[0].Reason, s.open(t, "/"), c.want...)
 	}
+	past := site{problems: problemsOf(alerts.Of("AccountRefused").Conditions[0].Afterwards)}
+	past.refused = refusalsOf("no_template", "bad_number", "number_not_allowed")
+	wantTexts(t, "a warning about invalid submits", past.open(t, "/"), "!"+box)
+	past.refused = refusalsOf("daily_quota")
+	wantTexts(t, "a quota beside that warning", past.open(t, "/"), box)
 }
 
 func TestCauseLeadsAndFoldsItsEffects(t *testing.T) {
