@@ -21,9 +21,9 @@ type UnfitValue struct{ Template, Variable string }
 
 // These match the stored details of such a refusal, whose released reason is that of a missing
 // template or a malformed field. The first must match the whole detail, because a further part
-// names another cause.
+// names another cause. Over SMPP, the detail of params begins with their TLV.
 var (
-	unfitDetail = regexp.MustCompile(`^(?:variable_refused|bad_character): template ([^;]+), variable ([^;]+)$`)
+	unfitDetail = regexp.MustCompile(`^(?:0x1401: )?(?:variable_refused|bad_character): template ([^;]+), variable ([^;]+)$`)
 	shortenCure = regexp.MustCompile(`; if the variable (\S+) of (\S+) is free text,`)
 )
 

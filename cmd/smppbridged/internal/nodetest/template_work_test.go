@@ -126,10 +126,11 @@ func TestUnfitValueLeadsToItsVariable(t *testing.T) {
 func TestUnfitParamLeadsToItsVariable(t *testing.T) {
 	const box = "refused in the last 60 minutes"
 	params := func(m *smpp.SubmitSM) {
-		m.TLVs = m.TLVs.With(0x1400, "SMS_7").With(0x1401, `{"summary":"主机10.0.0.7宕机","count":"5"}`)
+		m.TLVs = m.TLVs.With(0x1400, "SMS_7").With(0x1401, `{"summary":"宕机","count":"10.0.0.7"}`)
 	}
 	InFakeTime(t, func(t *testing.T) {
 		s, user := startTemplateWork(t)
+		user.expect(200, `POST /v1/accounts/otp/settings {"settings":{"vendor_tlvs":"true"}}`)
 		c := s.Bind("otp", smpp.Transceiver)
 		pagesShow := func(texts ...string) {
 			t.Helper()
@@ -139,11 +140,11 @@ func TestUnfitParamLeadsToItsVariable(t *testing.T) {
 			}
 		}
 		c.submit(Phone, "", params)
-		pagesShow("A value does not fit the variable summary", "!Add the templates")
+		pagesShow("A value does not fit the variable count", "!Add the templates")
 
 		wait(t, t.Context(), 30*time.Minute) // The warning ends.
-		c.submit("123", "")
-		c.submit("124", "")
+		c.submit("123", "王伟您好，欢迎入职。")
+		c.submit("124", "王伟您好，欢迎入职。")
 		pagesShow(box, "otp: Not a mobile number")
 
 		for i := range 20 {
