@@ -73,7 +73,8 @@ func TestVerdictsFromAnEmptyNodeToThreeProblems(t *testing.T) {
 
 		n.submitTo("otp", 12, mobile, "no template")
 		n.ctl("pause", "account", "bank", "--reason", "wrong amounts")
-		b.reloadUntil(n.console(), "#problems li:nth-child(3)", "")
+		b.reloadUntil(n.console(), "#verdict .effects", "otp")
+		b.reloadUntil(n.console(), "#problems li:nth-child(2):last-child", "bank")
 		b.see(".verdict.bad h1", "otp")
 		b.inspect()
 		b.follow(verdictButton, b.say("Add the templates", "补齐模板"))

@@ -49,16 +49,16 @@ func (t trouble) withReasons(r *request, p problemRow) problemRow {
 	if p.Cure.topic == topicValues {
 		p.NextStep = r.t("unfit.next")
 	}
-	reasons := t.reasonOf(r, groups[0])
-	named := []string{reasons}
+	mainReason := t.reasonOf(r, groups[0])
+	p.NextStep = r.t("refusals.main_reason", mainReason, p.NextStep)
+	named := []string{mainReason}
 	for _, g := range groups[1:] {
 		reason := t.reasonOf(r, g)
 		if !slices.Contains(named, reason) {
 			named = append(named, reason)
-			reasons = r.t("refusals.also", reasons, reason)
+			p.NextStep = r.t("refusals.also", p.NextStep, reason)
 		}
 	}
-	p.NextStep = r.t("refusals.main_reason", reasons, p.NextStep)
 	return p
 }
 

@@ -31,6 +31,7 @@ type traffic struct {
 	Unavailable string // error text of a failed query, or empty
 	Missing     []journal.Gap
 	Notes       []string // why the counts are not current
+	CountedAt   string   // says that a busy node shows an earlier count
 	Usual       usualTraffic
 	Figures     []figure // the accepted messages, the states that they add up from, and the refusals
 	Chart       barChart
@@ -118,7 +119,7 @@ func (r *request) traffic(p period, f journal.Filter) traffic {
 	counts, err := r.sharedCounts(everyMinute, f, x.column, "err")
 	t := traffic{tally: tally{Filter: f, Sums: counts.Total}, Period: p, CostURL: statisticsURL(p, f), Missing: counts.Missing, Notes: countNotes(r, counts)}
 	if r.now.Sub(f.Before) >= time.Second && f.Before.After(journal.DayOf(r.now).Start()) {
-		t.Notes = append(t.Notes, r.t("messages.counted_at", wording.FormatTime(f.Before, time.TimeOnly)))
+		t.CountedAt = r.t("messages.counted_at", wording.FormatTime(f.Before, time.TimeOnly))
 	}
 	if err != nil {
 		t.Unavailable = err.Error()

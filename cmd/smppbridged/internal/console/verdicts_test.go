@@ -307,7 +307,7 @@ func TestRefusalsHaveOneBox(t *testing.T) {
 		refused  refusals.Counts
 		want     []string
 	}{
-		{"AccountRefused", refusalsOf("no_template", "bad_number", "daily_quota"), []string{"!" + box, "Also: Not a mobile number", "Raise the limit"}},
+		{"AccountRefused", refusalsOf("no_template", "bad_number", "daily_quota"), []string{"!" + box, "Another reason: Not a mobile number", "Raise the limit"}},
 		{"AccountRefused TextsUnmatched", ofAnother, []string{box, "!Main reason", `!class="effects"`}},
 		{"AccountRefused TextsUnmatched", refusalsOf("no_template"), []string{`!class="alerts"`, "wrong values for it</summary>"}},
 		{"AccountRefused TextsUnmatched", refusalsOf("bad_number", "no_template"), []string{`!class="alerts"`}},

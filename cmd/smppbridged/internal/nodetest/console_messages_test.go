@@ -88,7 +88,7 @@ func TestConsoleExplainsRefusals(t *testing.T) {
 		for reason, user := range map[string]userClient{"No template matches the text": user, "没有匹配的模板": chinese} {
 			p := user.browse(200, "/accounts/otp")
 			p.shows(reason)
-			user.browse(200, p.submatch(`href="(/accounts/otp/refused\?reason=no_template.*?)"`)).shows(reason, "139****5678", "!"+Phone, "!471100", "!138****")
+			user.browse(200, p.submatch(`href="(/accounts/otp/refused\?[^"]*reason=no_template.*?)"`)).shows(reason, "139****5678", "!"+Phone, "!471100", "!138****")
 		}
 	})
 }

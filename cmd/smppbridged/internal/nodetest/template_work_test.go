@@ -150,7 +150,7 @@ func TestUnfitParamLeadsToItsVariable(t *testing.T) {
 		for i := range 20 {
 			c.submit(Phone, "明日停水"+strconv.Itoa(i))
 		}
-		pagesShow("!"+box, "Main reason: No template", "Also: A value does not fit", "Add the templates")
+		pagesShow("!"+box, "Main reason: No template", "Another reason: A value does not fit", "Add the templates")
 	})
 }
 
