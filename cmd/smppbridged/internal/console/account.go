@@ -11,7 +11,6 @@ import (
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/refusal"
 	"smppbridge/cmd/internal/adminapi"
-	"smppbridge/cmd/internal/refusals"
 	"smppbridge/cmd/internal/wording"
 	"smppbridge/smpp/smpptrace"
 	"smppbridge/store/journal"
@@ -114,11 +113,10 @@ func (v *accountView) otherReasons(r *request) otherReasons {
 		others.Period = r.t("account.since_start", wording.MinuteOnDay(since, r.now))
 	}
 	for _, p := range v.Account.Problems {
-		isListed := slices.ContainsFunc(v.Traffic.Refused.byReason, func(g refusals.Group) bool { return g.Reason == p.Reason })
 		switch {
 		case p.Operation != refusal.OpSubmit:
 			others.Faults = append(others.Faults, p)
-		case !isListed:
+		case !v.Traffic.Refused.hasReason(p.Reason):
 			list := refusedURL(v.Account.SystemID, p.Reason, r.now.Add(-24*time.Hour), time.Time{})
 			others.Refusals = append(others.Refusals, refusalRow{p, list})
 		}

@@ -2,7 +2,6 @@ package console
 
 import (
 	"slices"
-	"strings"
 
 	"smppbridge/bridge/refusal"
 	"smppbridge/cmd/internal/alerts"
@@ -26,16 +25,36 @@ func (t trouble) covers(p problemRow, g refusals.Group) bool {
 	switch p.Alert.Name {
 	case "AccountRefused":
 		// The warning recalls only invalid submits, and must not hide a limit that is used up now.
-		isInvalid := isUnmatched || strings.HasPrefix(g.Reason, "bad_") || g.Reason == refusal.NumberNotAllowed.Name
-		return g.Account == p.Object && (p.Serious || isInvalid)
+		return g.Account == p.Object && (p.Serious || isInvalidSubmit(g))
 	case "TextsUnmatched":
 		return g.Account == p.Object && isUnmatched
 	case "SubmitsRefused":
-		return g.Reason == "overloaded" || g.Reason == "unavailable"
+		// This alert also reports a full window, and then says nothing about the nodes.
+		return isOverload(g) && !t.refused.hasReason(refusal.Window.Name)
 	case "TemplateWithdrawn":
 		return g.Reason == refusal.Withdrawn.Name
 	}
 	return false
+}
+
+func isOverload(g refusals.Group) bool { return g.Reason == "overloaded" || g.Reason == "unavailable" }
+
+// isInvalidSubmit reports whether lost refusals count in smppbridge_bridge_invalid_submits_total.
+func isInvalidSubmit(g refusals.Group) bool {
+	switch g.Reason {
+	case refusal.DailyQuota.Name, refusal.Budget.Name, refusal.Cap.Name, refusal.Withdrawn.Name, refusal.SendFailed.Name:
+		return false
+	}
+	return !isOverload(g)
+}
+
+// overloadLinks links to the nodes if they have refused submits.
+func (t trouble) overloadLinks(r *request, p problemRow) []link {
+	nodes := r.cureOf(alerts.SeeNodes, p.Problem)
+	if !nodes.Allowed || !slices.ContainsFunc(t.lost, isOverload) {
+		return nil
+	}
+	return []link{nodes.link}
 }
 
 // withReasons gives a problem the reasons and cures of its refusals, if the last hour has any.

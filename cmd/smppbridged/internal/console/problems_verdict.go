@@ -68,7 +68,10 @@ func (t trouble) refine(r *request, p problemRow) problemRow {
 	if describesRefusals(p) {
 		return t.withReasons(r, p)
 	}
-	if p.Alert.Name == "SignatureUnregistered" {
+	switch p.Alert.Name {
+	case "SubmitsRefused":
+		p.Links = slices.Concat(p.Links, t.overloadLinks(r, p))
+	case "SignatureUnregistered":
 		p.Links = slices.Concat(p.Links, r.unregisteredMessages())
 	}
 	return p

@@ -93,6 +93,10 @@ func (c refusalCounts) lacks(account string, since time.Time) bool {
 	})
 }
 
+func (c refusalCounts) hasReason(reason string) bool {
+	return slices.ContainsFunc(c.byReason, func(g refusals.Group) bool { return g.Reason == reason })
+}
+
 // Of returns the refusals of one account.
 func (c refusalCounts) Of(account string) refusalSum {
 	return refusalSum{c.byAccount[account], c.lacks(account, c.query.Since)}

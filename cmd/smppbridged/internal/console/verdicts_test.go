@@ -313,7 +313,9 @@ func TestRefusalsHaveOneBox(t *testing.T) {
 		{"AccountRefused TextsUnmatched", refusalsOf("bad_number", "no_template"), []string{`!class="alerts"`}},
 		{"AccountRefused BudgetSpent", refusalsOf("budget"), []string{"!" + box, `!class="effects"`}},
 		{"TextsUnmatched", refusalsOf("bad_field"), []string{box, "A field is malformed", "!/variables"}},
-		{"SubmitsRefused", refusalsOf("overloaded", "unavailable"), []string{"!" + box}},
+		{"SubmitsRefused", refusalsOf("overloaded", "unavailable"), []string{"!" + box, `<a href="/nodes">See the nodes`}},
+		{"SubmitsRefused", refusalsOf("window", "unavailable", "overloaded"), []string{box}},
+		{"SubmitsRefused", refusalsOf("window"), []string{"!See the nodes"}},
 		{"SubmitsRefused TemplateWithdrawn", refusalsOf("bad_number"), []string{box}},
 		{"TemplateWithdrawn", refusalsOf("template_withdrawn"), []string{"!" + box}},
 	} {
@@ -321,10 +323,22 @@ func TestRefusalsHaveOneBox(t *testing.T) {
 		wantTexts(t, c.problems+" with "+c.refused.Groups[0].Reason, s.open(t, "/"), c.want...)
 	}
 	past := site{problems: problemsOf(alerts.Of("AccountRefused").Conditions[0].Afterwards)}
-	past.refused = refusalsOf("no_template", "bad_number", "number_not_allowed")
+	past.refused = refusalsOf("no_template", "bad_number", "number_not_allowed", "ref_reused", "list_too_large")
 	wantTexts(t, "a warning about invalid submits", past.open(t, "/"), "!"+box)
-	past.refused = refusalsOf("daily_quota")
-	wantTexts(t, "a quota beside that warning", past.open(t, "/"), box)
+	for _, reason := range []string{"daily_quota", "budget", "cap", "template_withdrawn", "send_failed", "overloaded", "unavailable"} {
+		past.refused = refusalsOf(reason)
+		wantTexts(t, reason+" beside that warning", past.open(t, "/"), box)
+	}
+}
+
+func TestFurtherCuresNeedTheirRole(t *testing.T) {
+	for _, user := range []access.Caller{viewer, limitedOperator} {
+		s := site{user: user, problems: problemsNamed("AccountRefused"), refused: refusalsOf("bad_number", "cap")}
+		header := verdictHeader.FindString(s.open(t, "/accounts/a"))
+		wantTexts(t, "a cap", header, "Another reason: A cap is used up", "!/policy/edit")
+	}
+	s := site{user: limitedOperator, problems: problemsNamed("SubmitsRefused"), refused: refusalsOf("overloaded")}
+	wantTexts(t, "a full queue", s.open(t, "/"), `!href="/nodes"`)
 }
 
 func TestCauseLeadsAndFoldsItsEffects(t *testing.T) {
