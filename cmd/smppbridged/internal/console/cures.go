@@ -141,7 +141,8 @@ func (r *request) refusalList(g refusals.Group) cure {
 func (r *request) unregisteredMessages() []link {
 	const days = 4 // The warning lasts a day, and a delivery report can take three.
 	f := journal.Filter{State: journal.StateFailed, Err: "111", Since: journal.DayOf(r.now).Start().AddDate(0, 0, -days)}
-	counts, err := r.sharedCounts(everyMinute, f)
+	// Unlike sharedCounts, this always caches, and a slow result does not mark the node as busy.
+	counts, err := adminapi.CountMessages.Call(r.Context(), shared{r, everyMinute}, journal.CountQuery{Filter: f}, nil)
 	if err == nil && counts.Total.Failed == 0 {
 		return nil
 	}
