@@ -423,8 +423,10 @@ func TestAccountListsEachReasonOnce(t *testing.T) {
 		{Operation: refusal.OpSubmit, Reason: "bad_number"},
 		{Operation: refusal.OpSubmit, Reason: "daily_quota"},
 		{Operation: refusal.OpBind, Reason: "password"},
+		{Operation: "fallback", Reason: "otp"},
 	})}
 	section := regexp.MustCompile(`(?s)<section id="reasons".*?</section>`).FindString(s.open(t, "/accounts/a"))
+	wantTexts(t, "sent messages", section, `Sent by the fallback template <span class="dim">the texts look like`)
 	for _, text := range []string{"<table", "Not a mobile number", "The daily quota is used up", "Bind refused"} {
 		if n := strings.Count(section, text); n != 1 {
 			t.Errorf("%q appears %d times, want once in %s", text, n, section)
