@@ -68,7 +68,7 @@ func (b *Bridge) Hold(ctx context.Context, f func() error) error { return b.disp
 // (sender names). The list is sorted by account.
 func (b *Bridge) Catalogs() []catalog.Status { return b.catalogs.List(b.policy.Load()) }
 
-// RefreshCatalogs asks Alibaba Cloud at once for the templates and signatures that Catalogs returns.
+// RefreshCatalogs asks Alibaba Cloud at once for everything that Catalogs returns.
 func (b *Bridge) RefreshCatalogs(ctx context.Context) error { return b.catalogs.Refresh(ctx, b.policy) }
 
 // Explainer returns an Explainer, which shows how the current policy matches an account's texts

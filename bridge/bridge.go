@@ -17,6 +17,7 @@ import (
 	"smppbridge/bridge/deadnumbers"
 	"smppbridge/bridge/delivery"
 	"smppbridge/bridge/dispatch"
+	"smppbridge/bridge/internal/earlysync"
 	"smppbridge/bridge/internal/handset"
 	"smppbridge/bridge/internal/keptlist"
 	"smppbridge/bridge/internal/liveness"
@@ -133,6 +134,7 @@ type Bridge struct {
 	outcomes   *outcome.Outcomes
 	secondWay  *secondway.Watcher
 	catalogs   *catalog.Accounts
+	rejections *earlysync.Watcher
 	quality    *quality.Controller
 	dead       *deadnumbers.Recorder
 	streaks    *streak.Counts
@@ -148,7 +150,8 @@ func New(cfg Config) (*Bridge, error) {
 	cfg.setDefaults()
 	b := &Bridge{cfg: cfg, state: state.NewNode(state.Options{ID: cfg.NodeID, Log: cfg.Log, Now: cfg.Now, Steady: cfg.Steady, Store: cfg.Store,
 		Cluster: cfg.Cluster, Registerer: cfg.Registerer})}
-	monitor := liveness.NewMonitor(provider.DryRun{Sender: cfg.Sender}, cfg.QuerierOf, cfg.Steady)
+	b.rejections = &earlysync.Watcher{Sender: provider.DryRun{Sender: cfg.Sender}}
+	monitor := liveness.NewMonitor(b.rejections, cfg.QuerierOf, cfg.Steady)
 	b.cfg.Sender = monitor
 	b.catalogs = catalog.NewAccounts(b.state, cfg.Catalog, cfg.Registerer)
 	b.policy = policy.NewCurrent(b.state, policyHooks(b), cfg.Registerer)
@@ -278,7 +281,7 @@ func (b *Bridge) lead(ctx context.Context) error {
 	g.Go(func() error { return b.yieldUnusable(ctx) })
 	g.Go(func() error { return b.Pumping.Lead(ctx) })
 	g.Go(func() error { return b.dead.Lead(ctx) })
-	g.Go(func() error { return b.catalogs.Sync(ctx, b.policy) })
+	g.Go(func() error { return b.catalogs.Sync(earlysync.NewContext(ctx, b.rejections), b.policy) })
 	g.Go(func() error { return b.catalogs.SyncRegistrations(ctx, b.policy) })
 	for _, run := range b.cfg.Leading {
 		g.Go(func() error { return run(ctx) })

@@ -25,7 +25,7 @@
 // assumes that nothing is missing, and the API rejects messages that it cannot send.
 //
 // registrations.go asks the SMS API once an hour whether each mobile carrier has approved each
-// signature.
+// signature. [Accounts.Refresh] asks too.
 //
 // # How counts are compared
 //
@@ -50,4 +50,5 @@
 //
 // If a catalog lacks an approval that the policy needs, a new policy or a new leader causes an
 // early sync. While the approval is missing, the interval grows from 10 seconds to "sync.every".
+// A provider's err 031 or 032 also causes an early sync: see package earlysync.
 package catalog

@@ -16,6 +16,8 @@ import (
 
 const (
 	registrationInterval = time.Hour
+	// refreshTimeout limits the queries of one account while an operator waits.
+	refreshTimeout = 10 * time.Second
 	// A provider account can have SMS signatures (sender names) that the policy does not use.
 	// At most maxUnusedSignatures of them are queried.
 	maxUnusedSignatures = 100
@@ -74,16 +76,42 @@ func (a *Accounts) SyncRegistrations(ctx context.Context, current *policy.Curren
 				continue
 			}
 			queriedAt[account], queried[account] = a.node.Steady(), names
-			switch err := a.syncRegistrations(ctx, source, doc, account, names); {
-			case ctx.Err() != nil:
+			err := a.syncRegistrations(ctx, source, doc, account, names, syncTimeout)
+			if ctx.Err() != nil {
 				return
-			case errors.Is(err, provider.ErrCatalogDenied):
-				a.node.Log.InfoContext(ctx, "carrier registrations are unknown without the permission dysms:GetSmsSign", "account", account)
-			case err != nil:
-				a.node.Log.WarnContext(ctx, "carrier registrations not synced", "account", account, "err", err)
 			}
+			a.logRegistrationError(ctx, account, err)
 		}
 	})
+}
+
+// refreshRegistrations queries the registrations of some accounts now. It only logs a failure,
+// because the catalogs are usable without them.
+func (a *Accounts) refreshRegistrations(ctx context.Context, doc *configs.Policy, accounts []string) {
+	source, supported := a.source.(provider.RegistrationSource)
+	if !supported {
+		return
+	}
+	for _, account := range accounts {
+		k := a.known.Load().byAccount[account]
+		if k == nil { // The policy has changed meanwhile.
+			continue
+		}
+		err := a.syncRegistrations(ctx, source, doc, account, k.signaturesToQuery(doc), refreshTimeout)
+		if err == nil {
+			err = a.node.CatchUp(ctx)
+		}
+		a.logRegistrationError(ctx, account, err)
+	}
+}
+
+func (a *Accounts) logRegistrationError(ctx context.Context, account string, err error) {
+	switch {
+	case errors.Is(err, provider.ErrCatalogDenied):
+		a.node.Log.InfoContext(ctx, "carrier registrations are unknown without the permission dysms:GetSmsSign", "account", account)
+	case err != nil:
+		a.node.Log.WarnContext(ctx, "carrier registrations not synced", "account", account, "err", err)
+	}
 }
 
 // signaturesToQuery returns the account's approved signatures. The signatures that the policy
@@ -108,8 +136,9 @@ func (k *KnownCatalog) signaturesToQuery(doc *configs.Policy) []string {
 
 // syncRegistrations queries and stores the carrier registrations of a provider account's
 // signatures. If a query fails, that signature keeps its previous result.
-func (a *Accounts) syncRegistrations(ctx context.Context, source provider.RegistrationSource, doc *configs.Policy, account string, names []string) error {
-	querying, cancel := context.WithTimeout(ctx, syncTimeout)
+func (a *Accounts) syncRegistrations(ctx context.Context, source provider.RegistrationSource, doc *configs.Policy,
+	account string, names []string, timeout time.Duration) error {
+	querying, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	previous, next := a.registrations(account), map[string][]provider.Registration{}
 	var failure error

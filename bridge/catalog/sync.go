@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"smppbridge/bridge/counterpart"
+	"smppbridge/bridge/internal/earlysync"
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/provider"
 	"smppbridge/bridge/state"
@@ -25,7 +26,7 @@ const (
 // API serves only a few pages per second.
 const syncTimeout = 10 * time.Minute
 
-// minSyncInterval is the minimum time between a leader's syncs of one provider account.
+// minSyncInterval is the minimum time between a leader's syncs for a missing approval.
 const minSyncInterval = 10 * time.Second
 
 // A syncSchedule holds the monotonic times that determine a leader's next syncs.
@@ -33,13 +34,23 @@ type syncSchedule struct {
 	tried         map[string]time.Time // end of each account's last sync attempt
 	policyVersion uint64
 	policySince   time.Time // when this leader first saw policyVersion
+
+	rejections *earlysync.Watcher
+	backoffs   map[string]*earlysync.Backoff // by account
+}
+
+func (s *syncSchedule) backoff(account string) *earlysync.Backoff {
+	if s.backoffs[account] == nil {
+		s.backoffs[account] = &earlysync.Backoff{}
+	}
+	return s.backoffs[account]
 }
 
 // Sync periodically fetches the catalog of each provider account in the policy. A catalog lists
 // the account's templates and SMS signatures. Sync stores the catalogs in the replicated state.
 // It runs on the leader until ctx ends.
 func (a *Accounts) Sync(ctx context.Context, current *policy.Current) error {
-	s := &syncSchedule{tried: map[string]time.Time{}}
+	s := &syncSchedule{tried: map[string]time.Time{}, rejections: earlysync.FromContext(ctx), backoffs: map[string]*earlysync.Backoff{}}
 	return state.Every(ctx, state.IdleScanInterval, nil, func() {
 		if pol, ok := current.LoadLatest(); ok && pol.Doc != nil && a.source != nil {
 			a.syncDue(ctx, pol, s)
@@ -56,10 +67,17 @@ func (a *Accounts) syncDue(ctx context.Context, pol *policy.Policy, s *syncSched
 	if s.policyVersion != pol.Version {
 		s.policyVersion, s.policySince = pol.Version, a.node.Steady()
 	}
+	every := pol.Doc.Sync.Every.Std()
+	for _, name := range s.rejections.Take() {
+		if route := pol.Routes[name]; route != nil && route.HasCatalog() {
+			s.backoff(route.Account).Rejected(a.node.Steady(), every)
+		}
+	}
 	for _, account := range catalogAccounts(pol.Doc) {
 		if ctx.Err() == nil && a.isDue(pol, account, s) {
 			_ = a.syncAccount(ctx, pol.Doc, account) // It logs its error.
 			s.tried[account] = a.node.Steady()
+			s.backoff(account).Synced(every)
 		}
 	}
 }
@@ -68,6 +86,9 @@ func (a *Accounts) syncDue(ctx context.Context, pol *policy.Policy, s *syncSched
 func (a *Accounts) isDue(pol *policy.Policy, account string, s *syncSchedule) bool {
 	every := pol.Doc.Sync.Every.Std()
 	last, tried := s.tried[account]
+	if s.backoff(account).IsDue(a.node.Steady().Sub(last)) {
+		return true
+	}
 	if pol.Missing[account] != nil {
 		// A new policy often has templates that were approved after the last sync, so sync
 		// early. The interval equals the policy's age at the last attempt. It therefore doubles
@@ -107,8 +128,8 @@ func (a *Accounts) syncAccount(ctx context.Context, doc *configs.Policy, account
 	return err
 }
 
-// Refresh fetches the catalogs of the Alibaba Cloud accounts at once, and waits until this node uses
-// them. Any node can call it.
+// Refresh fetches the catalogs and carrier registrations of the Alibaba Cloud accounts at once, and
+// waits until this node uses them. Any node can call it.
 func (a *Accounts) Refresh(ctx context.Context, current *policy.Current) error {
 	doc := current.Load().Doc
 	if a.source == nil || doc == nil {
@@ -117,16 +138,30 @@ func (a *Accounts) Refresh(ctx context.Context, current *policy.Current) error {
 	a.refreshing.Lock()
 	defer a.refreshing.Unlock()
 	var failures error
+	var fetched []string
 	for _, account := range aliyunAccounts(doc) {
-		failures = errors.Join(failures, a.syncAccount(ctx, doc, account))
+		err := a.syncAccount(ctx, doc, account)
+		if err == nil {
+			fetched = append(fetched, account)
+		}
+		failures = errors.Join(failures, err)
 	}
-	if err := a.node.CatchUp(ctx); err != nil {
+	if err := a.awaitCatalogs(ctx, current); err != nil {
 		return errors.Join(failures, err)
+	}
+	a.refreshRegistrations(ctx, doc, fetched)
+	return failures
+}
+
+// awaitCatalogs waits until this node uses the committed catalogs.
+func (a *Accounts) awaitCatalogs(ctx context.Context, current *policy.Current) error {
+	if err := a.node.CatchUp(ctx); err != nil {
+		return err
 	}
 	const poll = 10 * time.Millisecond
 	for {
 		if done, err := current.RecheckMissing(); done || err != nil {
-			return errors.Join(failures, err)
+			return err
 		}
 		if !state.Sleep(ctx, poll) {
 			return ctx.Err()

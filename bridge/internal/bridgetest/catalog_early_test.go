@@ -71,3 +71,28 @@ func TestEarlyCatalogSyncsAreLimited(t *testing.T) {
 		}
 	})
 }
+
+func rejectingWith(err string) func(provider.Call) provider.Answer {
+	return func(provider.Call) provider.Answer {
+		return provider.Answer{Kind: store.OutcomeRejected, Ending: store.EndRejected, Err: err}
+	}
+}
+
+func TestRejectionSyncsItsAccountEarly(t *testing.T) {
+	for _, tt := range []struct{ err, setting, want string }{
+		{"031", "", "a1"},
+		{"032", "", "a1"},
+		{"033", "", ""},
+		{"032", "sync: {every: 0s}\n", ""},
+	} {
+		inCatalog(t, catalogPolicy+tt.setting, func(t *testing.T, r *rig, s *fakeCatalogs) {
+			r.api.send = rejectingWith(tt.err)
+			s.since()
+			r.bind("one", smpp.Transmitter).accepted("知甲")
+			pass(2 * time.Second)
+			wantValue(t, "routes queried after err "+tt.err+" "+tt.setting, strings.Join(s.since(), " "), tt.want)
+			pass(70 * time.Second)
+			wantValue(t, "later queries", len(s.since()), 0)
+		})
+	}
+}
