@@ -16,7 +16,7 @@ import (
 // translatedCommands returns the commands whose help exists in Chinese: "send", "resend", "kept", the
 // daily commands, and the whole groups of these.
 func translatedCommands(root *cobra.Command) (commands []*cobra.Command) {
-	names := []string{"send", "resend", "kept"}
+	names := []string{"send", "resend", "kept", "signature"}
 	for _, example := range dailyCommands {
 		names = append(names, strings.Fields(example)[0])
 	}

@@ -284,6 +284,23 @@
 'how long to wait for responses and receipts; 0s requests no receipt': '等待响应和回执的时长；0s 表示不请求回执'
 'list: send without asking': '群发：直接发送，不再询问'
 
+# signature
+'Add or replace a signature': '添加或更换签名'
+'Add an approved signature to the active policy': '将审核通过的签名加入当前策略'
+'Replace a signature without changing the clients': '更换签名，业务系统无需改动'
+'Add a signature that Alibaba Cloud has approved to the active policy. Accounts without a list of signatures can use it immediately. Specify the other accounts with --account. "smppctl account set SYSTEM_ID sign=NAME" makes it the signature for messages without one. If the signature must be added to a route''s list too, the command needs the role admin.': |-
+  将阿里云审核通过的签名加入当前策略。
+  未限定可用签名的账号可立即使用，其他账号请用 --account 指定。
+  如要用于不带签名的内容，请运行 smppctl account set SYSTEM_ID sign=NAME。
+  如果还需要加入通道的签名列表，则需要 admin 角色。
+'an account that may use the signature; can be repeated': '可使用该签名的账号；可多次指定'
+'Replace the signature OLD with the approved signature NEW throughout the active policy, after confirmation. Clients can keep submitting OLD: their messages, including queued ones, are sent with NEW. OLD need not be in the policy. "smppctl policy rollback" undoes the change. If a route''s list of signatures changes too, the command needs the role admin.': |-
+  经确认后，将当前策略中的签名 OLD 全部更换为审核通过的签名 NEW。
+  业务系统可照常提交 OLD，其短信（包括排队中的）将以 NEW 发送。
+  OLD 可以不在策略中。可用 smppctl policy rollback 撤销。
+  如果通道的签名列表也要修改，则需要 admin 角色。
+'another account that may use NEW; can be repeated': '允许使用 NEW 的其他账号；可多次指定'
+
 # status
 'Summarize the node, the cluster, the backlog and today''s messages': '查看节点、集群、积压和今日短信的概况'
 'print the node''s response as JSON (the default in a pipe or file)': '以 JSON 输出节点的响应（输出到管道或文件时默认如此）'

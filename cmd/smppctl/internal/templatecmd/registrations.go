@@ -3,6 +3,7 @@ package templatecmd
 import (
 	"cmp"
 	"io"
+	"slices"
 	"strings"
 
 	"smppbridge/bridge/catalog"
@@ -18,6 +19,11 @@ func printRegistrations(out io.Writer, words *wording.Language, accounts []catal
 	for i := range accounts {
 		c := &accounts[i]
 		if c.Kind != "" { // Only Alibaba Cloud lists carrier registrations.
+			continue
+		}
+		hasApproved := slices.ContainsFunc(c.Signatures, func(s provider.CatalogSignature) bool { return s.State.Passed() })
+		if !hasApproved {
+			table.Rowf("carrier registrations of %s %s: none (no signature is approved)", account, c.Account)
 			continue
 		}
 		if len(c.Registrations) == 0 {
