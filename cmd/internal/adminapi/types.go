@@ -100,6 +100,10 @@ type Uncertain struct {
 // Catalogs is the response to GET /v1/catalog.
 type Catalogs struct {
 	Accounts []bridge.CatalogStatus `json:"accounts"`
+	// RoutedSignatures has, for each provider account, the policy's signatures that its routes allow.
+	RoutedSignatures map[string][]string `json:"routed_signatures,omitempty"`
+	// FormerSignatures maps each replaced signature to the one that is sent instead.
+	FormerSignatures map[string]string `json:"former_signatures,omitempty"`
 }
 
 // Outcomes is the response to GET /v1/outcomes.

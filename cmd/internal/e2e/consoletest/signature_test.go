@@ -1,6 +1,8 @@
 package consoletest
 
 import (
+	"encoding/json"
+	"net/http"
 	"strings"
 	"testing"
 
@@ -39,6 +41,49 @@ func TestOperatorReplacesASignature(t *testing.T) {
 		}
 		if got := h.ctl("template", "explain", "--account", "otp", code); !strings.Contains(got, "signature 速通银行") {
 			t.Errorf("explain = %s, want the new signature", got)
+		}
+	})
+}
+
+func TestAlarmOfAWithdrawnSignatureLeadsToItsCure(t *testing.T) {
+	const code, waiting = "【阿里云测试】您的验证码是471153，5分钟内有效，请勿泄露。", 5
+	withANode(t, func(t *testing.T, b *browser, n *node) {
+		b.reloadUntil(n.console()+"/templates", "#signatures", "阿里云测试")
+		h := newHospital(n)
+		h.review("sign", "阿里云测试", "AUDIT_STATE_NOT_PASS")
+		// After a rejected message, the all-clear would take minutes. Package nodetest covers that.
+		b.follow("main button", b.say("Check now", "刷新状态"))
+		b.see("#unapproved-signatures", "场景不明确")
+		b.inspect()
+		h.connect()
+		for i := range waiting {
+			h.send(mobile(i), code)
+		}
+
+		b.reloadUntil(n.console(), "#verdict", b.say("signature", "签名"))
+		b.fits()
+		b.follow(verdictButton, "")
+		b.fits()
+		b.follow(verdictButton, "【阿里云测试】")
+		b.fill("[name=use]", "速通银行")
+		b.follow("main button", b.say("Preview", "预览"))
+		h.connect()
+		b.follow("main button", b.say("Replace the signature", "确认更换"))
+		if h.delivered(waiting) != waiting {
+			t.Fatalf("receipts = %q, want %d deliveries", h.receipts, waiting)
+		}
+		b.follow(verdictButton, "")
+		b.see("#replaced-signatures", "【速通银行】")
+		b.inspect()
+		b.reloadUntil(n.console(), "#verdict", b.say("The node runs, and reports no problem.", "节点已在运行，未发现问题。"))
+
+		resp, err := http.Get("http://" + n.Addr("simulator") + "/sim/ledger")
+		must(t, err)
+		defer resp.Body.Close()
+		var ledger struct{ Entries []struct{ Phone string } }
+		must(t, json.NewDecoder(resp.Body).Decode(&ledger))
+		if len(ledger.Entries) != waiting {
+			t.Errorf("the provider has sent %v, want %d messages", ledger.Entries, waiting)
 		}
 	})
 }

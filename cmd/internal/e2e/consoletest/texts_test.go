@@ -152,8 +152,11 @@ func (h *hospital) fileDrafts(b *browser) (codes []string) {
 	return codes
 }
 
-func (h *hospital) audit(code, status string) {
-	body := fmt.Sprintf(`{"account":"dev","template":%q,"status":%q,"reason":"场景不明确"}`, code, status)
+func (h *hospital) audit(code, status string) { h.review("template", code, status) }
+
+// review sets the status of a "template" or a "sign" in the simulator.
+func (h *hospital) review(kind, code, status string) {
+	body := fmt.Sprintf(`{"account":"dev",%q:%q,"status":%q,"reason":"场景不明确"}`, kind, code, status)
 	req, err := http.NewRequest(http.MethodPut, "http://"+h.Addr("simulator")+"/sim/audit", strings.NewReader(body))
 	must(h.t, err)
 	resp, err := http.DefaultClient.Do(req)

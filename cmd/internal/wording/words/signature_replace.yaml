@@ -1,5 +1,9 @@
 # The replacement of a signature, in the console and in smppctl.
 replace.label: ["Replace a signature…", "更换签名…"]
+replace.named: ["Replace 【{1}】…", "更换【{1}】…"]
+replace.list: ["Replaced signatures", "已更换的签名"]
+replace.submitted: ["Clients submit", "业务系统提交的签名"]
+replace.sent: ["Recipients see", "手机上显示的签名"]
 replace.title: ["Replace a signature", "更换签名"]
 replace.hint: ["Clients keep submitting the old signature, and recipients see the new one.", "业务系统无需改动，照常提交旧签名，手机上显示新签名。"]
 replace.former: ["Old signature", "旧签名"]
@@ -17,6 +21,8 @@ replace.heading: ["【{1}】 is replaced with 【{2}】", "已将【{1}】更换
 replace.done: ["【{1}】 is replaced with 【{2}】.", "已将【{1}】更换为【{2}】。"]
 
 # Warnings.
+replace.not_in_policy: ["The policy has no signature 【{1}】, so only messages submitted with exactly that name change. Check the spelling. These signatures stay in use: {2}.", "策略中没有签名【{1}】，只有提交时签名与它完全一致的短信才会更换，请核对名称。以下签名将继续使用：{2}。"]
+replace.longer: ["【{2}】 is longer than 【{1}】. The signature counts towards a message's length, so it can add a billed segment.", "【{2}】比【{1}】长。签名计入短信字数，部分短信可能因此多计费一条。"]
 replace.forwards: ["The route {1} stays unchanged: it forwards the client's text, including 【{2}】.", "通道 {1} 保持不变：它原样转发业务系统的内容，其中的【{2}】不会更换。"]
 replace.forwards_and_signs: ["The route {1} forwards a text with 【{2}】 unchanged, but puts 【{3}】 before an unsigned text that got 【{2}】 until now. Check that its provider has approved 【{3}】.", "通道 {1} 仍原样转发带有【{2}】的内容，但原先由它补上【{2}】的内容，将改为补上【{3}】。请确认其服务商已审核通过【{3}】。"]
 replace.forwards_abroad: ["The route {1} stays unchanged for international numbers: it forwards the client's text, including 【{2}】.", "通道 {1} 的国际短信保持不变：它原样转发业务系统的内容，其中的【{2}】不会更换。"]

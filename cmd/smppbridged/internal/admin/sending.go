@@ -181,7 +181,26 @@ func (s *Server) template(r request, _ empty) (adminapi.Template, error) {
 
 // catalog lists the templates of each provider account. The lists are in the replicated state.
 func (s *Server) catalog(request, empty) (adminapi.Catalogs, error) {
-	return adminapi.Catalogs{Accounts: s.Bridge.Catalogs()}, nil
+	p := s.Policy()
+	return adminapi.Catalogs{Accounts: s.Bridge.Catalogs(), RoutedSignatures: routedSignatures(p), FormerSignatures: p.SignatureReplacements()}, nil
+}
+
+func routedSignatures(p *configs.Policy) map[string][]string {
+	byAccount := map[string][]string{}
+	for i := range p.Routes {
+		route := &p.Routes[i]
+		if !route.HasCatalog() {
+			continue
+		}
+		allowed := route.Signatures
+		if len(allowed) == 0 {
+			allowed = p.Signatures
+		}
+		names := slices.Concat(byAccount[route.Account], allowed)
+		slices.Sort(names)
+		byAccount[route.Account] = slices.Compact(names)
+	}
+	return byAccount
 }
 
 func (s *Server) refreshCatalog(r request, _ empty) (adminapi.Catalogs, error) {

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/policytext"
 )
 
 // A signatureForm adds or replaces a signature.
@@ -12,7 +13,7 @@ type signatureForm struct {
 	Use       string // its replacement
 	InPolicy  []string
 	Approved  []string // the approved signatures that the form proposes
-	Accounts  []option
+	Accounts  []option // those with their own list of signatures
 	Fault     formFault
 }
 
@@ -28,11 +29,12 @@ func showNewSignature(r *request, fault formFault) error {
 }
 
 func newSignatureForm(r *request, fault formFault) (signatureForm, error) {
-	names, err := adminapi.ListNames.Call(r.Context(), r, adminapi.Empty{}, nil)
+	active, err := adminapi.GetPolicy.Call(r.Context(), r, adminapi.Empty{}, nil)
 	if err != nil {
 		return signatureForm{}, err
 	}
-	f := signatureForm{Signature: r.FormValue("signature"), Use: r.FormValue("use"), InPolicy: names["signature"], Fault: fault}
+	doc := policytext.Parse([]byte(active.Document))
+	f := signatureForm{Signature: r.FormValue("signature"), Use: r.FormValue("use"), InPolicy: doc.Signatures, Fault: fault}
 	catalogs, _ := adminapi.GetCatalog.Call(r.Context(), r, adminapi.Empty{}, nil) // The form is usable without proposals.
 	for _, c := range catalogs.Accounts {
 		for _, s := range c.Signatures {
@@ -41,7 +43,14 @@ func newSignatureForm(r *request, fault formFault) (signatureForm, error) {
 			}
 		}
 	}
-	for _, id := range slices.Sorted(slices.Values(names["account"])) {
+	var restricted []string
+	for i := range doc.Accounts {
+		if a := &doc.Accounts[i]; len(a.Signatures) > 0 {
+			restricted = append(restricted, a.SystemID)
+		}
+	}
+	slices.Sort(restricted)
+	for _, id := range restricted {
 		f.Accounts = append(f.Accounts, option{Value: id, Selected: slices.Contains(r.Form["account"], id)})
 	}
 	return f, nil

@@ -9,13 +9,17 @@ import (
 
 const replaceSignatureURL = "/signatures/replace"
 
+func signatureReplacementURL(sign string) string {
+	return replaceSignatureURL + "?signature=" + url.QueryEscape(sign)
+}
+
 // signatureErrs are the error codes of receipts for a signature that a provider or a carrier rejects.
 var signatureErrs = []string{"032", "110", "111"}
 
 // suggestReplacement leads from a message that has failed because of its signature to the form.
 func (r *request) suggestReplacement(v *verdict, err, sign string) {
 	if slices.Contains(signatureErrs, err) {
-		r.suggest(v, "replace.label", replaceSignatureURL+"?signature="+url.QueryEscape(sign))
+		r.suggest(v, "replace.label", signatureReplacementURL(sign))
 		v.Quiet = true // An approval or a registration may be enough.
 	}
 }

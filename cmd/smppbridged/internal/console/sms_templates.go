@@ -38,6 +38,8 @@ type templatesView struct {
 	Unused         unusedTemplates
 	Reviews        templateReviews
 	Fault          formFault
+
+	SignatureReviews signatureReviews
 }
 
 func templatesPage(r *request) error { return showTemplates(r, formFault{}) }
@@ -67,7 +69,13 @@ func showTemplates(r *request, fault formFault) error {
 	if v.Reviews, err = newTemplateReviews(r, v.Search); err != nil {
 		return err
 	}
+	v.SignatureReviews, err = newSignatureReviews(r)
+	if err != nil {
+		return err
+	}
+	var codes []string
 	for _, t := range list.Templates {
+		codes = append(codes, t.Code)
 		own := approvals[t.Code]
 		v.Rows = append(v.Rows, &rankedRow{
 			Name: t.Code, Title: templateName(own), Text: t.Text, approvedText: t.ApprovedText,
@@ -75,7 +83,10 @@ func showTemplates(r *request, fault formFault) error {
 		})
 	}
 	v.rank(r, adminapi.KindTemplate, r.lastHour(journal.Filter{}), v.Problems.plain(), maxRankedRows)
-	v.Verdict, v.Problems = r.judge(v.Problems, v.answer(r))
+	if rows := v.Problems.folded().Rows; len(rows) > 0 && rows[0].Kind == adminapi.KindTemplate {
+		codes = []string{rows[0].Object} // The verdict is about this template only.
+	}
+	v.Verdict, v.Problems = r.judgeTemplates(v.Problems, v.answer(r), r.withdrawalCure(codes, approvals, v.SignatureReviews))
 	v.Long = v.Total+len(v.Unused.Rows)+len(v.Reviews.Rows) > shortList
 	p := page{Template: "sms_templates.html", Title: r.t("nav.templates"), Status: fault.Status, View: v}
 	if r.Method == http.MethodGet {
@@ -86,7 +97,12 @@ func showTemplates(r *request, fault formFault) error {
 
 // answer returns the verdict for the time without a problem.
 func (v *templatesView) answer(r *request) verdict {
+	sign := v.SignatureReviews.withdrawn()
 	switch {
+	case sign != nil && sign.State != provider.AuditAbsent:
+		answer := verdict{State: stateNeedsYou, Sentence: r.t("signature.withdrawn", sign.Name), Detail: sign.Reason}
+		r.leadTo(&answer, sign.Replace)
+		return answer
 	case v.Troubled > 0:
 		answer := verdict{State: stateNeedsYou, Sentence: r.t("templates.troubled", v.Troubled, v.Total)}
 		if len(v.Rows) > 0 && v.Rows[0].Status != "" { // The search may hide them.
@@ -151,9 +167,7 @@ func templateApprovals(r *request) (map[string][]templateApproval, error) {
 // provider account has.
 func missingSignature(c catalog.Status, all []catalog.Status) string {
 	for _, sign := range slices.Sorted(maps.Keys(c.Lacking.Signatures)) {
-		approved := func(s provider.CatalogSignature) bool { return s.Name == sign && s.State.Passed() }
-		has := func(other catalog.Status) bool { return slices.ContainsFunc(other.Signatures, approved) }
-		if c.Lacking.Signatures[sign] != provider.AuditAbsent || !slices.ContainsFunc(all, has) {
+		if c.Lacking.Signatures[sign] != provider.AuditAbsent || !isSignatureApproved(sign, all...) {
 			return sign
 		}
 	}
@@ -190,6 +204,7 @@ func templateStatus(t adminapi.Template, pause *policy.Pause, approvals []templa
 type templateView struct {
 	adminapi.Template
 	Verdict      verdict
+	replacement  *link
 	Heading      string
 	PhoneTexts   []phoneText // the approved wordings that differ from it
 	MoreAccounts int
@@ -267,17 +282,23 @@ func templatePage(r *request) error {
 	v.Remove = r.linkTo(removalURL(code), "template.remove")
 	v.Variables = r.linkTo(variablesURL(code, ""), "variables.label")
 	v.Hidden = r.hiddenTemplates(code)
-	v.Verdict, v.Problems = r.judge(v.Problems, v.answer(r))
-	if isUnapproved(v.Approvals) && r.mayOpen(removalURL(code)) {
-		v.Verdict.Button = new(r.replacementLink(code))
+	signatures, err := newSignatureReviews(r)
+	if err != nil {
+		return err
 	}
+	v.replacement = r.withdrawalCure([]string{code}, approvals, signatures)
+	v.Verdict, v.Problems = r.judgeTemplates(v.Problems, v.answer(r), v.replacement)
 	return r.render(page{Template: "sms_template.html", Title: title, Refresh: everyMinute, View: v})
 }
 
 // answer returns the verdict for the time without a problem.
 func (v *templateView) answer(r *request) verdict {
 	if status := templateStatus(v.Template, v.Paused, v.Approvals); status != "" {
-		return verdict{State: stateNeedsYou, Sentence: r.t("messages.because", v.Code, r.t(status))}
+		answer := verdict{State: stateNeedsYou, Sentence: r.t("messages.because", v.Code, r.t(status))}
+		if v.Paused == nil && isTemplateWithdrawn(v.Approvals) {
+			r.leadTo(&answer, *v.replacement)
+		}
+		return answer
 	}
 	// The problem of a signature is about the cluster, and does not tell which templates need it.
 	withdrawn := slices.ContainsFunc(r.problems().Rows, func(p problemRow) bool { return p.Alert.Name == "TemplateWithdrawn" })

@@ -155,3 +155,39 @@ func TestUnregisteredSignatureLeadsToItsReplacement(t *testing.T) {
 		userAt(t, s.HTTPAddr.String()).browse(200, "/messages/"+id).shows("/signatures/replace?signature=%E9")
 	})
 }
+
+func TestWithdrawnSignatureFailsOnlyTheFirstMessage(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		s := StartSystem(t)
+		c := userAt(t, s.HTTPAddr.String())
+		wait(t, t.Context(), 5*time.Second)
+		retired := aliyunsim.Audit{Account: aliyunsim.DevConfig().Accounts[0].Name, Sign: oldSign, Status: aliyunsim.StatusNotPass, Reason: "<u>已停用"}
+		Want(t, "error", s.Sim.SetAudit(retired), nil)
+		esme := s.Bind("test", smpp.Transmitter)
+		for i := range 12 {
+			esme.MustSubmit(keptPhone(i), "您好", func(m *smpp.SubmitSM) { m.RegisteredDelivery = 0 })
+			wait(t, t.Context(), 2*time.Second)
+		}
+		awaitProblem(s, "TemplateBlocked", "SMS_100000003")
+		c.browse(200, "/templates/SMS_100000003").shows("/signatures/replace?signature=")
+		c.browse(200, "/templates").shows("&lt;u&gt;已停用", "/signatures/replace?signature=", "!Replaced signatures")
+		c.browse(200, "/signatures/replace", "signature", "["+oldSign+"]", "use", newSign).submit(200, "Replace the signature")
+		wantSMS(s, 11)
+		c.browse(200, "/templates").shows("Replaced signatures", "!/signatures/replace?signature=")
+		wait(t, t.Context(), 6*time.Minute)
+		Want(t, "problems", fmt.Sprint(decoded[adminapi.Problems](s, "/v1/problems").Problems), "[]")
+	})
+}
+
+func TestSignatureFormsOfferOnlyRestrictedAccounts(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		c := userAt(t, StartSystem(t).HTTPAddr.String())
+		formsShow := func(texts ...string) {
+			c.browse(200, "/signatures/add").shows(texts...)
+			c.browse(200, "/signatures/replace").shows(texts...)
+		}
+		formsShow("!<fieldset")
+		c.expect(200, `POST /v1/accounts/otp/settings {"settings":{"signatures":"`+oldSign+`"}}`)
+		formsShow(`value="otp"`, `!value="test"`)
+	})
+}

@@ -17,7 +17,7 @@ import (
 // ReplaceSignature puts an approved signature in the place of another one throughout the policy,
 // and lists that one in former_signatures. The policy need not have either of them.
 func (s *Service) ReplaceSignature(ctx context.Context, req adminapi.SignatureReplacement) (none adminapi.PolicyEdit, err error) {
-	former, use := bareSignature(req.Signature), bareSignature(req.Use)
+	former, use := s.signatureName(req.Signature), s.signatureName(req.Use)
 	switch {
 	case former == "", use == "", former == use:
 		return none, Refuse(http.StatusBadRequest, "use", "two_signatures")

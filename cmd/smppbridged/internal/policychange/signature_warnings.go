@@ -1,7 +1,9 @@
 package policychange
 
 import (
+	"cmp"
 	"slices"
+	"unicode/utf8"
 
 	"smppbridge/bridge/catalog"
 	"smppbridge/bridge/counterpart"
@@ -18,8 +20,12 @@ type replacement struct {
 	former, use   string
 }
 
-// warnings says which messages would not arrive with the new signature.
+// warnings says which messages would not arrive with the new signature, or would cost more.
 func (c *replacement) warnings() (list []string) {
+	earlierUse, wasReplaced := c.before.SignatureReplacements()[c.former]
+	if !wasReplaced && !slices.Contains(c.before.Signatures, c.former) {
+		list = append(list, c.words.Text("replace.not_in_policy", c.former, c.words.Names(c.after.Signatures)))
+	}
 	routes := slices.DeleteFunc(slices.Clone(c.after.Routes), func(r configs.Route) bool { return !allows(r.Signatures, c.use) })
 	if len(routes) == 0 {
 		list = append(list, c.words.Text("replace.no_route", c.use))
@@ -33,6 +39,10 @@ func (c *replacement) warnings() (list []string) {
 	}
 	if refused := c.refusedAccounts(); len(refused) > 0 {
 		list = append(list, c.words.Text("replace.refused_accounts", c.former, c.use, c.words.Names(refused)))
+	}
+	sentSoFar := cmp.Or(earlierUse, c.former)
+	if utf8.RuneCountInString(c.use) > utf8.RuneCountInString(sentSoFar) {
+		list = append(list, c.words.Text("replace.longer", sentSoFar, c.use))
 	}
 	return list
 }

@@ -39,7 +39,22 @@ func TestWarningsOfAReplacement(t *testing.T) {
 		{"not registered at China Mobile (", registration(provider.RegistrationLapsed)},
 		{"unknown whether", registration(provider.RegistrationUnknown)},
 		{"No route", func(c *replacement) { c.after.Routes[0].Signatures = []string{"Other"} }},
-		{"are refused: bank.", func(c *replacement) { c.before.Signatures = nil }},
+		{"are refused: bank.", func(c *replacement) {
+			c.before = &configs.Policy{FormerSignatures: []configs.FormerSignature{{Name: "Old", Use: "Other"}}}
+		}},
+		{"stay in use: New, Old.", func(c *replacement) {
+			c.former = "Odl"
+			c.after.Signatures = []string{"New", "Old"}
+			c.after.Accounts = nil
+		}},
+		{"billed segment", func(c *replacement) {
+			c.former = "青禾"
+			c.before.Signatures = []string{"青禾"}
+		}},
+		{"longer than 【青禾】", func(c *replacement) {
+			c.before = &configs.Policy{FormerSignatures: []configs.FormerSignature{{Name: "Old", Use: "青禾"}}}
+			c.after.Accounts = nil
+		}},
 	} {
 		cloud := catalog.Status{Registrations: map[string][]provider.Registration{}}
 		cloud.Signatures = []provider.CatalogSignature{{Name: "New", State: provider.AuditPassed}}
@@ -58,6 +73,24 @@ func TestWarningsOfAReplacement(t *testing.T) {
 		got := c.warnings()
 		if len(got) != min(len(tt.want), 1) || !strings.Contains(strings.Join(got, ""), tt.want) {
 			t.Errorf("got %q, want only %q", got, tt.want)
+		}
+	}
+}
+
+func TestOnePairOfBracketsIsRemoved(t *testing.T) {
+	for want, forms := range map[string][]string{
+		"青禾":        {"青禾", "【青禾】", "【青禾", " [ 青禾 ] ", "［青禾］", "(青禾)", "（青禾）"},
+		"青禾（华东）":    {"青禾（华东）", "[青禾（华东）]", "（青禾（华东））"},
+		"（新）青禾（华东）": {"（新）青禾（华东）"},
+		"[青禾]":      {"[[青禾]]", "【[青禾]】"},
+		"[青禾":       {"[青禾"},
+		"青":         {"青"},
+		"":          {"", "[]"},
+	} {
+		for _, typed := range forms {
+			if got := bareSignature(typed); got != want {
+				t.Errorf("bareSignature(%q) = %q, want %q", typed, got, want)
+			}
 		}
 	}
 }

@@ -19,7 +19,7 @@ func (s *Service) AddSignature(ctx context.Context, req adminapi.NewSignature) (
 	if len(req.Accounts) > maxTemplateAccounts {
 		return adminapi.PolicyEdit{}, Refuse(http.StatusBadRequest, "accounts", "many_accounts", strconv.Itoa(maxTemplateAccounts))
 	}
-	name := bareSignature(req.Signature)
+	name := s.signatureName(req.Signature)
 	if !s.hasSignature(name) {
 		if err := s.askForSignature(ctx, name); err != nil {
 			return adminapi.PolicyEdit{}, err
@@ -33,7 +33,44 @@ func (s *Service) AddSignature(ctx context.Context, req adminapi.NewSignature) (
 	})
 }
 
-func bareSignature(typed string) string { return strings.Trim(typed, "【】 \t\u3000") }
+// signatureName returns the signature that an operator means. A name in the policy keeps its brackets.
+func (s *Service) signatureName(typed string) string {
+	bare := bareSignature(typed)
+	if bare != typed && s.hasSignature(typed) {
+		return typed
+	}
+	return bare
+}
+
+// bareSignature removes one enclosing pair of the brackets that clients put around a signature.
+func bareSignature(typed string) string {
+	name := strings.TrimSpace(typed)
+	if strings.ContainsAny(name, "【】") { // These are never part of a name, so they need not be paired.
+		return strings.Trim(name, "【】 \t\u3000")
+	}
+	chars := []rune(name)
+	if isEnclosed(chars) {
+		return strings.TrimSpace(string(chars[1 : len(chars)-1]))
+	}
+	return name
+}
+
+// isEnclosed reports whether the first character is a bracket that the last one closes.
+func isEnclosed(chars []rune) bool {
+	depth := 0
+	for i, c := range chars {
+		switch c {
+		case '[', '［', '(', '（':
+			depth++
+		case ']', '］', ')', '）':
+			depth--
+		}
+		if depth <= 0 {
+			return i > 0 && i == len(chars)-1
+		}
+	}
+	return false
+}
 
 func (s *Service) hasSignature(name string) bool {
 	return slices.Contains(policytext.Parse(s.Store.Policy().Doc).Signatures, name)

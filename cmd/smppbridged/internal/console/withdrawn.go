@@ -1,0 +1,46 @@
+package console
+
+import (
+	"slices"
+
+	"smppbridge/bridge/provider"
+)
+
+// isTemplateWithdrawn reports whether no provider account has approved a template or is reviewing it.
+func isTemplateWithdrawn(approvals []templateApproval) bool {
+	mayBeSent := func(a templateApproval) bool { return a.State.Passed() || a.State == provider.AuditPending }
+	return len(approvals) > 0 && !slices.ContainsFunc(approvals, mayBeSent)
+}
+
+// withdrawalCure leads to the replacement of the first withdrawn template among the codes, or else
+// of a withdrawn signature. It returns nil if there is neither.
+func (r *request) withdrawalCure(codes []string, approvals map[string][]templateApproval, signatures signatureReviews) *link {
+	for _, code := range codes {
+		if isTemplateWithdrawn(approvals[code]) {
+			return &link{r.t("cure.replace_template", code), removalURL(code), r.canOperate()}
+		}
+	}
+	if s := signatures.withdrawn(); s != nil {
+		return &s.Replace
+	}
+	return nil
+}
+
+// judgeTemplates is like judge, but an alarm about an approval gets the replacement, if there is one,
+// as its button. The usual button becomes a link.
+func (r *request) judgeTemplates(own problemList, otherwise verdict, replacement *link) (verdict, problemList) {
+	v, rest := r.judge(own, otherwise)
+	if replacement == nil || len(own.Rows) == 0 {
+		return v, rest
+	}
+	alarm := own.folded().Rows[0].Alert.Name
+	if alarm != "TemplateBlocked" && alarm != "TemplateWithdrawn" {
+		return v, rest
+	}
+	if v.Button != nil {
+		v.Links = append(v.Links, *v.Button)
+		v.Button = nil
+	}
+	r.leadTo(&v, *replacement)
+	return v, rest
+}
