@@ -57,8 +57,10 @@ func newSignatureReviews(r *request) (signatureReviews, error) {
 func unapprovedSignatures(c catalog.Status, all adminapi.Catalogs) (rows []unapprovedSignature) {
 	inUse := all.RoutedSignatures[c.Account]
 	candidates := slices.Clone(c.Signatures)
-	for _, name := range inUse {
-		candidates = append(candidates, provider.CatalogSignature{Name: name, State: provider.AuditAbsent})
+	if c.Heeds { // An outdated catalog lacks the signatures that were approved later.
+		for _, name := range inUse {
+			candidates = append(candidates, provider.CatalogSignature{Name: name, State: provider.AuditAbsent})
+		}
 	}
 	seen := map[string]bool{}
 	for _, s := range candidates {

@@ -204,7 +204,6 @@ func templateStatus(t adminapi.Template, pause *policy.Pause, approvals []templa
 type templateView struct {
 	adminapi.Template
 	Verdict      verdict
-	replacement  *link
 	Heading      string
 	PhoneTexts   []phoneText // the approved wordings that differ from it
 	MoreAccounts int
@@ -286,8 +285,8 @@ func templatePage(r *request) error {
 	if err != nil {
 		return err
 	}
-	v.replacement = r.withdrawalCure([]string{code}, approvals, signatures)
-	v.Verdict, v.Problems = r.judgeTemplates(v.Problems, v.answer(r), v.replacement)
+	replacement := r.withdrawalCure([]string{code}, approvals, signatures)
+	v.Verdict, v.Problems = r.judgeTemplates(v.Problems, v.answer(r), replacement)
 	return r.render(page{Template: "sms_template.html", Title: title, Refresh: everyMinute, View: v})
 }
 
@@ -295,8 +294,8 @@ func templatePage(r *request) error {
 func (v *templateView) answer(r *request) verdict {
 	if status := templateStatus(v.Template, v.Paused, v.Approvals); status != "" {
 		answer := verdict{State: stateNeedsYou, Sentence: r.t("messages.because", v.Code, r.t(status))}
-		if v.Paused == nil && isTemplateWithdrawn(v.Approvals) {
-			r.leadTo(&answer, *v.replacement)
+		if v.Paused == nil && isUnapproved(v.Approvals) {
+			r.leadTo(&answer, r.replacementLink(v.Code))
 		}
 		return answer
 	}

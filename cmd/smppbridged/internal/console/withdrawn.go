@@ -1,23 +1,11 @@
 package console
 
-import (
-	"slices"
-
-	"smppbridge/bridge/provider"
-)
-
-// isTemplateWithdrawn reports whether no provider account has approved a template or is reviewing it.
-func isTemplateWithdrawn(approvals []templateApproval) bool {
-	mayBeSent := func(a templateApproval) bool { return a.State.Passed() || a.State == provider.AuditPending }
-	return len(approvals) > 0 && !slices.ContainsFunc(approvals, mayBeSent)
-}
-
-// withdrawalCure leads to the replacement of the first withdrawn template among the codes, or else
+// withdrawalCure leads to the replacement of the first unapproved template among the codes, or else
 // of a withdrawn signature. It returns nil if there is neither.
 func (r *request) withdrawalCure(codes []string, approvals map[string][]templateApproval, signatures signatureReviews) *link {
 	for _, code := range codes {
-		if isTemplateWithdrawn(approvals[code]) {
-			return &link{r.t("cure.replace_template", code), removalURL(code), r.canOperate()}
+		if isUnapproved(approvals[code]) {
+			return new(r.replacementLink(code))
 		}
 	}
 	if s := signatures.withdrawn(); s != nil {

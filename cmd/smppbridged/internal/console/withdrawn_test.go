@@ -5,6 +5,8 @@ import "testing"
 const (
 	rejectedSignature = `{"signatures":[{"name":"S","state":"rejected","reason":"retired"}]}`
 	approvedSignature = `{"account":"b","signatures":[{"name":"S","state":"passed"}]}`
+	noSignature       = `{"heeds":true}`
+	outdatedCatalog   = `{"heeds":false}`
 	replaceS          = `href="/signatures/replace?signature=S"`
 )
 
@@ -22,9 +24,10 @@ func TestTemplatesPageListsUnapprovedSignatures(t *testing.T) {
 	for accounts, want := range map[string][]string{
 		rejectedSignature: {"retired", `big" ` + replaceS, "!not found at"},
 		rejectedSignature + "," + approvedSignature: {"retired", replaceS, `"verdict ok"`},
-		`{}`:                      {"not found at the provider", replaceS},
-		`{},` + approvedSignature: {"!Unapproved signatures"},
-		resubmitted:               {"【U】", "!【S】", "!?signature="},
+		noSignature:                           {"not found at the provider", replaceS},
+		noSignature + "," + approvedSignature: {"!Unapproved signatures"},
+		outdatedCatalog:                       {"!Unapproved signatures"},
+		resubmitted:                           {"【U】", "!【S】", "!?signature="},
 	} {
 		wantTexts(t, accounts, usingS(accounts).open(t, "/templates"), want...)
 	}
@@ -40,9 +43,9 @@ func TestAlarmsLeadToTheReplacement(t *testing.T) {
 	template := func(state string) string { return `{"templates":[{"code":"T","state":"` + state + `"}]},` }
 	for accounts, want := range map[string]string{
 		rejectedSignature: `big" ` + replaceS,
-		`{}`:              `big" ` + replaceS,
+		noSignature:       `big" ` + replaceS,
 		template("withdrawn") + approvedSignature:                     removeT,
-		template("pending") + approvedSignature:                       "!" + removeT,
+		template("pending") + approvedSignature:                       removeT,
 		template("rejected") + template("passed") + approvedSignature: "!" + removeT,
 	} {
 		s := usingS(accounts)

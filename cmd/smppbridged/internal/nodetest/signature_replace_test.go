@@ -179,6 +179,26 @@ func TestWithdrawnSignatureFailsOnlyTheFirstMessage(t *testing.T) {
 	})
 }
 
+func TestWithdrawnTemplateFailsOnlyTheFirstMessage(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		s, user := startTemplateWork(t)
+		retired := aliyunsim.Audit{Account: aliyunsim.DevConfig().Accounts[0].Name, Template: "SMS_5", Status: aliyunsim.StatusNotPass}
+		Want(t, "error", s.Sim.SetAudit(retired), nil)
+		esme := s.Bind("otp", smpp.Transmitter)
+		for i := range 4 {
+			esme.MustSubmit(keptPhone(i), welcomeText, func(m *smpp.SubmitSM) { m.RegisteredDelivery = 0 })
+			wait(t, t.Context(), 5*time.Second)
+		}
+		awaitProblem(s, "TemplateBlocked", "SMS_5")
+		user.browse(200, "/templates").shows("Replace SMS_5…")
+		user.browse(200, "/templates/SMS_5").shows("Replace SMS_5…")
+		user.expect(200, addWelcomeTwin, replaceWelcome)
+		wantSMS(s, 3)
+		wait(t, t.Context(), 6*time.Minute)
+		Want(t, "problems", fmt.Sprint(decoded[adminapi.Problems](s, "/v1/problems").Problems), "[]")
+	})
+}
+
 func TestSignatureFormsOfferOnlyRestrictedAccounts(t *testing.T) {
 	InFakeTime(t, func(t *testing.T) {
 		c := userAt(t, StartSystem(t).HTTPAddr.String())
