@@ -284,6 +284,25 @@ func (h *hospital) export(firstDay int) string {
 	return writeFile(h.t, h.t.TempDir(), "发送记录.csv", gbk)
 }
 
+type ledgerEntry struct{ Phone, Template, Params string }
+
+// ledger returns the messages that the simulator has sent.
+func (h *hospital) ledger() []ledgerEntry {
+	resp, err := http.Get("http://" + h.Addr("simulator") + "/sim/ledger")
+	must(h.t, err)
+	defer resp.Body.Close()
+	var ledger struct{ Entries []ledgerEntry }
+	must(h.t, json.NewDecoder(resp.Body).Decode(&ledger))
+	return ledger.Entries
+}
+
+func (h *hospital) wantSent(want int) {
+	h.t.Helper()
+	if got := len(h.ledger()); got != want {
+		h.t.Errorf("the provider has sent %d messages, want %d", got, want)
+	}
+}
+
 // onPhones returns the text that the simulator has sent to each phone, without the signature.
 func (h *hospital) onPhones() map[string]string {
 	catalog, err := adminapi.GetCatalog.Call(h.t.Context(), adminapi.Client{Addr: h.console()}, adminapi.Empty{}, nil)
@@ -292,15 +311,8 @@ func (h *hospital) onPhones() map[string]string {
 	for _, template := range catalog.Accounts[0].Templates {
 		approved[template.Code] = template.Text
 	}
-	resp, err := http.Get("http://" + h.Addr("simulator") + "/sim/ledger")
-	must(h.t, err)
-	defer resp.Body.Close()
-	var ledger struct {
-		Entries []struct{ Phone, Template, Params string }
-	}
-	must(h.t, json.NewDecoder(resp.Body).Decode(&ledger))
 	texts := map[string]string{}
-	for _, e := range ledger.Entries {
+	for _, e := range h.ledger() {
 		var values map[string]string
 		must(h.t, json.Unmarshal([]byte(e.Params), &values))
 		texts[e.Phone] = os.Expand(approved[e.Template], func(name string) string { return values[name] })

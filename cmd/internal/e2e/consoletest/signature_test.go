@@ -1,8 +1,6 @@
 package consoletest
 
 import (
-	"encoding/json"
-	"net/http"
 	"strings"
 	"testing"
 
@@ -76,14 +74,6 @@ func TestAlarmOfAWithdrawnSignatureLeadsToItsCure(t *testing.T) {
 		b.see("#replaced-signatures", "【速通银行】")
 		b.inspect()
 		b.reloadUntil(n.console(), "#verdict", b.say("The node runs, and reports no problem.", "节点已在运行，未发现问题。"))
-
-		resp, err := http.Get("http://" + n.Addr("simulator") + "/sim/ledger")
-		must(t, err)
-		defer resp.Body.Close()
-		var ledger struct{ Entries []struct{ Phone string } }
-		must(t, json.NewDecoder(resp.Body).Decode(&ledger))
-		if len(ledger.Entries) != waiting {
-			t.Errorf("the provider has sent %v, want %d messages", ledger.Entries, waiting)
-		}
+		h.wantSent(waiting)
 	})
 }

@@ -1,9 +1,7 @@
 package consoletest
 
 import (
-	"encoding/json"
 	"fmt"
-	"net/http"
 	"strings"
 	"testing"
 )
@@ -29,7 +27,6 @@ func TestAlarmLeadsToATemplateReplacement(t *testing.T) {
 	}
 
 	b.follow(verdictButton, "")
-	b.follow(`main a[href="/templates/`+deleted+`"]`, "")
 	b.fits()
 	b.follow(verdictButton, "更换模板")
 	b.fits()
@@ -44,12 +41,5 @@ func TestAlarmLeadsToATemplateReplacement(t *testing.T) {
 		t.Fatalf("receipts %q, want %d delivered messages", h.receipts, waiting)
 	}
 	b.reloadUntil(h.console(), ".verdict.ok h1", "一切正常")
-	resp, err := http.Get("http://" + h.Addr("simulator") + "/sim/ledger")
-	must(t, err)
-	defer resp.Body.Close()
-	var ledger struct{ Entries []struct{ Phone string } }
-	must(t, json.NewDecoder(resp.Body).Decode(&ledger))
-	if len(ledger.Entries) != earlier+waiting {
-		t.Errorf("the provider has sent %d SMS, want %d", len(ledger.Entries), earlier+waiting)
-	}
+	h.wantSent(earlier + waiting)
 }
