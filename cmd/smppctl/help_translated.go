@@ -13,8 +13,8 @@ import (
 	"smppbridge/cmd/smppctl/internal/cli"
 )
 
-// translatedCommands returns the commands whose help exists in Chinese: "send", "resend", "kept", the
-// daily commands, and the whole groups of these.
+// translatedCommands returns the commands whose help exists in Chinese: "send", "resend", "kept",
+// "signature", the daily commands, and the whole groups of these.
 func translatedCommands(root *cobra.Command) (commands []*cobra.Command) {
 	names := []string{"send", "resend", "kept", "signature"}
 	for _, example := range dailyCommands {
