@@ -36,6 +36,8 @@ func TestTemplatesPageListsUnapprovedSignatures(t *testing.T) {
 	wantTexts(t, "a viewer", s.open(t, "/templates"), "retired", `class="ask"`, "!"+replaceS)
 	s.user = limitedOperator
 	wantTexts(t, "a limited user", s.open(t, "/templates"), "!retired")
+	s.problems = problemsNamed("TemplateBlocked")
+	wantTexts(t, "a limited user, one template", s.verdictOf(t, "/templates/T"), "template-blocked", "!"+replaceS)
 }
 
 func TestAlarmsLeadToTheReplacement(t *testing.T) {
