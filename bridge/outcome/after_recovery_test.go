@@ -32,6 +32,11 @@ func TestCarries(t *testing.T) {
 
 func TestCarriesAcrossAReplacement(t *testing.T) {
 	inRig(t, "SMS_1 replaces SMS_0", func(t *testing.T, r *rig) {
+		held := store.Message{Account: "shop", SignName: "测试", TemplateCode: "SMS_1", Params: `{"content":"x"}`}
+		if carries(r.pol, &provider.SentSMS{Template: "SMS_9", Content: "【测试】知x"}, &held) {
+			t.Error("an unknown code counts as the successor of an approved template")
+		}
+		r.pol.Missing = map[string]*policy.Missing{"default": {Templates: map[string]provider.AuditState{"SMS_1": provider.AuditAbsent}}}
 		for _, tt := range []struct {
 			stored, listed, content string
 			want                    bool

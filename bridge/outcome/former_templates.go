@@ -31,13 +31,27 @@ func carriesAsSuccessor(pol *policy.Policy, s *provider.SentSMS, m store.Message
 	return found && (sign == "" || sign == withoutSpaces(m.SignName) || sign == withoutSpaces(current))
 }
 
-// mayReplace reports whether a later policy can have replaced t with the given code.
+// mayReplace reports whether a later policy can have replaced t with the given code. Only a withdrawal
+// suggests that. Otherwise an SMS with another code is another message.
 func mayReplace(pol *policy.Policy, code string, t *policy.Template) bool {
+	if !isWithdrawn(pol, t) {
+		return false
+	}
 	other := pol.Templates[pol.Doc.CurrentTemplate(code)]
 	if other == nil {
 		return code != ""
 	}
 	return other.Approved() == t.Approved() && other.Class == t.Class
+}
+
+// isWithdrawn reports whether any provider account lacks the approval of t.
+func isWithdrawn(pol *policy.Policy, t *policy.Template) bool {
+	for _, missing := range pol.Missing {
+		if missing != nil && missing.Templates[t.Code] != "" {
+			return true
+		}
+	}
+	return false
 }
 
 // beforeText returns what precedes the filled template at the end of an SMS. It ignores spaces.
