@@ -12,7 +12,7 @@ import (
 
 func TestListAndLintShowRegistrations(t *testing.T) {
 	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-		fmt.Fprint(w, `{"accounts":[{"account":"b"},{"account":"a","heeds":true,
+		fmt.Fprint(w, `{"accounts":[{"account":"b","signatures":[{"name":"速通保险","state":"passed"}]},{"account":"a","heeds":true,
 			"signatures":[{"name":"速通银行","state":"passed"},{"name":"速通生活","state":"passed"},{"name":"速通商城","state":"passed"}],
 			"registrations":{"速通商城":[{"carrier":"mobile","state":"lapsed"}],
 			 "速通银行":[{"carrier":"telecom","state":"refused","reason":"资质不符\u001b[2J"},

@@ -39,6 +39,12 @@ type EditFlags struct {
 
 // Add adds the flags that all edits share.
 func (f *EditFlags) Add(cmd *cobra.Command) {
+	cli.LangFlag(cmd, &f.lang)
+	f.addWithoutLang(cmd)
+}
+
+// addWithoutLang is for a command that uses the global --lang, which ignores SMPPCTL_LANG in a pipe.
+func (f *EditFlags) addWithoutLang(cmd *cobra.Command) {
 	f.addNodeFlags(cmd)
 	cmd.Flags().BoolVar(&f.yes, "yes", false, "ask no question")
 	cmd.Flags().BoolVar(&f.DryRun, "dry-run", false, "check and show the difference, but change nothing")
@@ -47,7 +53,6 @@ func (f *EditFlags) Add(cmd *cobra.Command) {
 
 func (f *EditFlags) addNodeFlags(cmd *cobra.Command) {
 	cli.HTTPFlag(cmd, &f.Node)
-	cli.LangFlag(cmd, &f.lang)
 	cmd.PreRunE = func(cmd *cobra.Command, _ []string) error {
 		f.Node.Language = cli.LanguageOf(cmd) // for the warnings
 		_, err := wording.For(cli.LanguageOf(cmd))

@@ -27,6 +27,7 @@ Any node can become the leader and report problems, so test each node of a clust
 		},
 	}
 	f.addNodeFlags(test)
+	cli.LangFlag(test, &f.lang)
 	cmd := &cobra.Command{Use: "notify", Short: "Test chat group notifications"}
 	cmd.AddCommand(test)
 	return cmd

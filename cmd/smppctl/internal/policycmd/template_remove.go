@@ -32,8 +32,11 @@ The command refuses while an unsent message would be lost. "smppctl policy rollb
 
 		ValidArgsFunction: cli.FirstArgument(cli.CompleteName("template")),
 	}
-	f.Add(cmd)
+	f.addWithoutLang(cmd)
 	cmd.Flags().StringVar(&use, "use", adminapi.UseSuccessor, "the `template` that replaces it: a code, none, or auto for the successor of a withdrawn template")
+	cli.Must(cmd.RegisterFlagCompletionFunc("use", func(cmd *cobra.Command, _ []string, prefix string) ([]string, cobra.ShellCompDirective) {
+		return cli.Completions(append(cli.KnownNames(cmd)["template"], adminapi.UseSuccessor, "none"), prefix)
+	}))
 	return cmd
 }
 

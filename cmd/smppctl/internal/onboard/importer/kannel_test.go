@@ -95,7 +95,7 @@ func TestKannelPrefixesBecomeCountries(t *testing.T) {
 }
 
 func TestKannelSendURLs(t *testing.T) {
-	r := importFiles(t, "k", "group=smsbox|sendsms-port=13013|sendsms-url=/sms|group=smsbox|group=smsbox|sendsms-url=sms|group=smsbox|sendsms-url=/api/x|"+webUser)
+	r := importFiles(t, "k", "group=smsbox|sendsms-port=13013|sendsms-url=/sms|group=smsbox|group=smsbox|sendsms-url=sms|group=smsbox|sendsms-url=/api/sms/x|"+webUser)
 	d := r.policy.Dialects
 	want(t, "dialects", "2 /sms /cgi-bin/sendsms [kannel kannel-2]", len(d), d[0].Path, d[1].Path, r.policy.Accounts[0].Dialects)
 	r.wantNotes(t, Action, "sendsms-port belongs in api.listen", "k:8: smsbox: the bridge cannot serve", "does not call their dlr-url")
