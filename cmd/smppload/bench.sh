@@ -55,7 +55,7 @@ nodes=$bin # the folder with the programs of the nodes
 most_stolen=${BENCH_STOLEN:-100}
 mode=(--binds 9 --window 200) # first arguments of smppload in the function "load"
 anew=
-client=sdk # the API client of the nodes that call choose_client: sdk or built-in
+client=sdk # the API client of single nodes: sdk or built-in
 wrapper=() # the command that start_node runs the node with
 taken= # percentage of CPU time stolen during the last run
 ticks_before= # CPU time of the nodes at the start of the last run
@@ -114,13 +114,14 @@ start_node() {
 	rm -rf "$work/data"
 	mkdir "$work/data"
 	start_server "${wrapper[@]}" "$nodes/smppbridged" dev --smpp 127.0.0.1:0 --http 127.0.0.1:0 --data "$work/data" "$@"
+	choose_client "$(awk '$1 == "HTTP" { print $2; exit }' "$work/server.log")"
 }
 
 # choose_client ADDRESS makes the node at this admin address use $client. New policies name the SDK.
 choose_client() {
 	[ "$client" = built-in ] || return 0
 	"$nodes/smppctl" policy show --http "$1" >"$work/policy.yaml"
-	grep -q '^ *client: sdk' "$work/policy.yaml" || fail "the policy does not name the SDK"
+	grep -q '^ *client: sdk' "$work/policy.yaml" || return 0
 	sed -i '/^ *client: sdk/d' "$work/policy.yaml"
 	"$nodes/smppctl" policy apply --http "$1" --yes "$work/policy.yaml" >"$work/apply.log" 2>&1 || fail "smppctl policy apply failed"
 }
@@ -304,7 +305,6 @@ until_imported() {
 	local began ticks ms=-1 sent=0
 	local most_stolen=100 # A repeated list would count towards the time, but not the messages.
 	start_node --http "$(http_of 1)"
-	choose_client "$(http_of 1)"
 	load warm-up --messages 9 --duration 0 --dest-prefix 139 # the first bind checks a password hash
 	began=$(date +%s%3N)
 	ticks=$(node_ticks)

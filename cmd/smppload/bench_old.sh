@@ -15,6 +15,7 @@
 #   BENCH_SUSTAINED, BENCH_SEARCH_RATE, BENCH_SEARCH_AFTER, BENCH_MESSAGES, BENCH_PORT, BENCH_DIR, BENCH_STOLEN
 
 parts=${BENCH_PARTS:-search sustained memory end-to-end}
+client=built-in # Older builds do not use the SDK in `smppbridged dev`.
 runs=${BENCH_RUNS:-5}
 seconds=${BENCH_SECONDS:-2}
 sustained_seconds=${BENCH_SUSTAINED_SECONDS:-0}
