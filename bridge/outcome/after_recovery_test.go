@@ -32,11 +32,16 @@ func TestCarries(t *testing.T) {
 
 func TestCarriesAcrossAReplacement(t *testing.T) {
 	inRig(t, "SMS_1 replaces SMS_0", func(t *testing.T, r *rig) {
+		absent := &policy.Missing{Templates: map[string]provider.AuditState{"SMS_1": provider.AuditAbsent}}
+		second := *r.pol.Routes["api"]
+		second.Account = "second"
+		r.pol.Routes["second"] = &second
+		r.pol.Missing = map[string]*policy.Missing{"second": absent}
 		held := store.Message{Account: "shop", SignName: "测试", TemplateCode: "SMS_1", Params: `{"content":"x"}`}
 		if carries(r.pol, &provider.SentSMS{Template: "SMS_9", Content: "【测试】知x"}, &held) {
-			t.Error("an unknown code counts as the successor of an approved template")
+			t.Error("an unknown code counts as the successor of a template that one account still approves")
 		}
-		r.pol.Missing = map[string]*policy.Missing{"default": {Templates: map[string]provider.AuditState{"SMS_1": provider.AuditAbsent}}}
+		r.pol.Missing[r.pol.Routes["api"].Account] = absent
 		for _, tt := range []struct {
 			stored, listed, content string
 			want                    bool

@@ -6,6 +6,7 @@ import (
 
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/provider"
+	"smppbridge/configs"
 	"smppbridge/store"
 )
 
@@ -44,14 +45,20 @@ func mayReplace(pol *policy.Policy, code string, t *policy.Template) bool {
 	return other.Approved() == t.Approved() && other.Class == t.Class
 }
 
-// isWithdrawn reports whether any provider account lacks the approval of t.
+// isWithdrawn reports whether the provider accounts of all Dysmsapi routes lack the approval of t.
 func isWithdrawn(pol *policy.Policy, t *policy.Template) bool {
-	for _, missing := range pol.Missing {
-		if missing != nil && missing.Templates[t.Code] != "" {
-			return true
+	withdrawn := false
+	for _, r := range pol.Routes {
+		if r.Kind != configs.KindDysmsapi {
+			continue
 		}
+		missing := pol.Missing[r.Account]
+		if missing == nil || missing.Templates[t.Code] == "" {
+			return false
+		}
+		withdrawn = true
 	}
-	return false
+	return withdrawn
 }
 
 // beforeText returns what precedes the filled template at the end of an SMS. It ignores spaces.
