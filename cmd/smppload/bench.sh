@@ -121,7 +121,10 @@ start_node() {
 choose_client() {
 	[ "$client" = built-in ] || return 0
 	"$nodes/smppctl" policy show --http "$1" >"$work/policy.yaml"
-	grep -q '^ *client: sdk' "$work/policy.yaml" || return 0
+	if ! grep -q '^ *client: sdk' "$work/policy.yaml"; then
+		[ "$nodes" != "$bin" ] || fail "the policy does not name the SDK"
+		return 0 # an older build
+	fi
 	sed -i '/^ *client: sdk/d' "$work/policy.yaml"
 	"$nodes/smppctl" policy apply --http "$1" --yes "$work/policy.yaml" >"$work/apply.log" 2>&1 || fail "smppctl policy apply failed"
 }
