@@ -102,11 +102,14 @@ func (s *Server) Run(ctx context.Context, ln net.Listener, more ...net.Listener)
 	pushing.Go(func() { s.pusher.run(ctx) })
 	pushing.Go(func() { s.ups.run(ctx) })
 
-	listeners := append([]net.Listener{ln}, more...)
-	servers := make([]*http.Server, len(listeners))
-	served := make(chan error, len(listeners))
-	for i, ln := range listeners {
-		e := s.outages.add(ln)
+	// The first request may begin an outage of all endpoints, so register them before serving any.
+	endpoints := []*endpoint{s.outages.add(ln)}
+	for _, ln := range more {
+		endpoints = append(endpoints, s.outages.add(ln))
+	}
+	servers := make([]*http.Server, len(endpoints))
+	served := make(chan error, len(endpoints))
+	for i, e := range endpoints {
 		servers[i] = s.server(e)
 		go func() { served <- servers[i].Serve(s.secure(e)) }() // Shutdown or Close below ends this goroutine.
 	}
