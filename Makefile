@@ -33,7 +33,7 @@ ARCHS ?= amd64 arm64
 BIN = bin
 PROGRAMS = smppbridged smppctl smppload aliyunsim tencentsim
 # The programs are built without cgo, like the packages: the daemon's timer slack needs that. Tests and
-# linters use the same settings, so everything is compiled only once; QUICK is the exception.
+# linters use the same settings, so everything is compiled only once.
 export CGO_ENABLED = 0
 # Only a debugger reads DWARF: stack traces and profiles work without it. Plain "go build" keeps it.
 # Go compiles several packages at once, so one thread for each (-c=1) saves processor time.
@@ -193,17 +193,11 @@ run: build
 manual: go-version
 	$(GOTEST) ./cmd/manual ./cmd/internal/dashboard -run TestGenerated -update
 
-# The whole quick run compiles for longer than it tests. Without inlining (-l), compiling is about 30% cheaper.
-# The engine and its libraries keep their flags: their tests would lose that time again.
-NOT_INLINED = smppbridge/cmd smppbridge/bridge/internal/bridgetest github.com/xuri
-QUICK = GOFLAGS="$$GOFLAGS $(NOT_INLINED:%='-gcflags=%/...=-dwarf=false -c=1 -l')"
 test: go-version $(if $(PKG),,imports $(if $(LONG),programs vet))
 ifdef LONG
 	$(GOTEST) $(or $(PKG),$(SLOWEST) $(ALL))
-else ifdef PKG
-	@$(GOTEST) -short $(PKG)
 else
-	@$(QUICK) $(GOTEST) -short $(filter-out $(LONG_ONLY),$(SLOWEST) $(PACKAGES))
+	@$(GOTEST) -short $(or $(PKG),$(filter-out $(LONG_ONLY),$(SLOWEST) $(PACKAGES)))
 endif
 
 # Without root, these tests are skipped or check less.

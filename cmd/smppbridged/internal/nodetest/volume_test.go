@@ -54,7 +54,7 @@ func TestVolumeAllocations(t *testing.T) {
 	if daemontest.HasRaceDetector() {
 		t.Skip("the race detector changes the allocations")
 	}
-	daemontest.SkipIfShort(t) // The quick run compiles without inlining.
+	daemontest.SkipIfShort(t)
 	const count, margin = 4000, 1.05
 	for _, tt := range []struct {
 		name     string
