@@ -154,6 +154,9 @@ func (p *nodePair) remove() {
 // A node with old data is killed while it installs a snapshot. After a restart it must catch
 // up, reach the same state, and be able to lead.
 func TestKilledAtEachStepOfInstall(t *testing.T) {
+	// A stream to a killed node leaves a real timer in yamux, which would crash a later test in fake
+	// time. Parallel tests run after all of those; see faketime.Test.
+	t.Parallel()
 	if testing.Short() {
 		t.Skip("runs with LONG=1")
 	}
