@@ -60,7 +60,8 @@ func (l *ledger) risked(h *seenReceipt) bool {
 
 // inFlight reports whether the node may still be waiting for the deliver_sm_resp.
 func (h *seenReceipt) inFlight() bool {
-	return !h.accepted && !h.refused && !h.lost && time.Since(h.at) < smpp.DefaultResponseTimeout
+	const tick = 250 * time.Millisecond // A session's clock advances in ticks, so a timeout can be that early.
+	return !h.accepted && !h.refused && !h.lost && time.Since(h.at) < smpp.DefaultResponseTimeout-tick
 }
 
 // A terminal is an ESME that is bound as a receiver. The function in the field "answer" chooses
