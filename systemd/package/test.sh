@@ -41,7 +41,8 @@ under_binds() {
 	local allowed=$1 old client
 	shift
 	old=$(property MainPID)
-	perl test_binds.pl >binds.log &
+	: >binds.log # The child may start after wait_for has read the previous results.
+	perl test_binds.pl >>binds.log &
 	client=$!
 	wait_for binds_above 10
 	"$@"
