@@ -58,13 +58,13 @@ submit() {
 # unreported prints the number of messages whose report is hours late, or never comes.
 unreported() { ask_sim counters | sum_of 'report_late|report_none'; }
 
-# all_reported MESSAGES reports whether the node has all reports that are on time. Its last second
-# lets their receipts arrive, and keeps the scrapes from loading the node.
-all_reported() {
-	local applied
-	applied=$(ask_node metrics | awk '/^smppbridge_bridge_reports_total.*"applied"/ { print $2 + 0 }')
-	sleep 1
-	[ $((applied + $(unreported))) -ge "$1" ]
+# all_acknowledged MESSAGES reports whether the clients have acknowledged a receipt for each report that is on time.
+# The count of applied reports may stay lower, because a spooled push can count only as a duplicate.
+all_acknowledged() {
+	local acknowledged
+	sleep 1 # Frequent scrapes would load the node.
+	acknowledged=$(ask_node metrics | awk '$1 == "smppbridge_bridge_receipt_lag_seconds_count" { printf "%d", $2 }')
+	[ $((acknowledged + $(unreported))) -ge "$1" ]
 }
 
 # list_with_codes METHOD RATE submits a list at 2,000 messages a second. It also submits a code
@@ -76,7 +76,7 @@ list_with_codes() {
 	pids[2]=$!
 	submit otp "$code_text" --messages "$codes" --rate 1 --dest-prefix 139 &
 	pids[3]=$!
-	await $((120 + list / 10)) all_reported $((list + codes))
+	await $((120 + 4 * list / $2)) all_acknowledged $((list + codes))
 	end_member 2 TERM
 	end_member 3 TERM
 	received=$(cat "$work/app.json" "$work/otp.json" | sum_of received)
@@ -117,7 +117,7 @@ cost_of_codes() {
 	ticks=$(node_ticks)
 	submit otp "$code_text" --messages "$codes" --rate 400 &
 	pids[2]=$!
-	await $((120 + seconds)) all_reported $((codes + 1))
+	await $((120 + seconds)) all_acknowledged "$codes"
 	echo $((1000000 * ($(node_ticks) - ticks) / $(getconf CLK_TCK) / codes)) >>"$work/$client.code_us"
 	end_member 2 TERM
 	stop_server
