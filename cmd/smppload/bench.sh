@@ -7,8 +7,8 @@
 #
 # Read from the environment:
 #   OLD             a checkout of another version: bench_old.sh compares it with this one, and nothing else is measured
-#   BENCH_PARTS     parts to measure (defaults clients accepts latency http end-to-end sustained search snapshot away failover);
-#                   the further part slow-disk needs strace
+#   BENCH_PARTS     parts to measure (defaults clients accepts latency http end-to-end sustained search opt-outs
+#                   snapshot away failover); the further part slow-disk needs strace
 #   BENCH_RUNS      runs of each measurement (3)
 #   BENCH_SECONDS   length of an accept run (10)
 #   BENCH_RATE      messages per second for the latency of one node (20000)
@@ -16,10 +16,11 @@
 #   BENCH_HTTP_RATE the same for the HTTP API of one node (10000)
 #   BENCH_MESSAGES  messages of an end-to-end run (50000)
 #   BENCH_LIST      notifications of a list with default settings (20000)
-#   BENCH_SUSTAINED messages in each of the consecutive lists for the sustained rate (150000)
+#   BENCH_SUSTAINED messages in each of the consecutive lists for the sustained rate (150000; a third for codes)
 #   BENCH_SUSTAINED_SECONDS  minimum length of that run, and of the single calls with default settings (60)
 #   BENCH_SEARCH_RATE  messages per second during the search, and for the CPU time with the import (5000)
 #   BENCH_SEARCH_AFTER seconds of that load before the first search (10)
+#   BENCH_OPT_OUTS  numbers in the imported opt-out list (1000000)
 #   BENCH_STATE     messages in the state that is streamed to an emptied node (3200000:
 #                   with fewer messages, the node catches up from the Raft log)
 #   BENCH_AWAY      seconds that a node is down before it catches up (60)
@@ -34,7 +35,8 @@ set -euo pipefail
 old=${OLD:+$(realpath -m -- "$OLD")}
 cd "$(dirname "$0")/../.."
 
-parts=${BENCH_PARTS:-defaults clients accepts latency http end-to-end sustained search snapshot away failover}
+default_parts='defaults clients accepts latency http end-to-end sustained search opt-outs snapshot away failover'
+parts=${BENCH_PARTS:-$default_parts}
 runs=${BENCH_RUNS:-3}
 seconds=${BENCH_SECONDS:-10}
 rate=${BENCH_RATE:-20000}
@@ -46,6 +48,7 @@ sustained_seconds=${BENCH_SUSTAINED_SECONDS:-60}
 list=${BENCH_LIST:-20000}
 search_rate=${BENCH_SEARCH_RATE:-5000}
 search_after=${BENCH_SEARCH_AFTER:-10}
+opt_out_count=${BENCH_OPT_OUTS:-1000000}
 state=${BENCH_STATE:-3200000}
 away=${BENCH_AWAY:-60}
 kills=${BENCH_KILLS:-20}
@@ -69,6 +72,7 @@ trap 'exit 130' INT TERM
 
 . cmd/smppload/bench_nodes.sh
 . cmd/smppload/bench_defaults.sh
+. cmd/smppload/bench_results.sh
 
 fail() {
 	echo "bench: $*" >&2
@@ -113,6 +117,11 @@ start_echo() { start_server "$bin/smppload" echo --listen 127.0.0.1:0; }
 start_node() {
 	rm -rf "$work/data"
 	mkdir "$work/data"
+	resume_node "$@"
+}
+
+# resume_node [FLAG...] starts a node with the state of the previous one.
+resume_node() {
 	start_server "${wrapper[@]}" "$nodes/smppbridged" dev --smpp 127.0.0.1:0 --http 127.0.0.1:0 --data "$work/data" "$@"
 	choose_client "$(awk '$1 == "HTTP" { print $2; exit }' "$work/server.log")"
 }
@@ -189,33 +198,6 @@ median() { sort -g "$work/$1.$2" | awk '{ v[NR] = $1 } END { print NR ? v[int((N
 
 # spread NAME FIELD prints the lowest and the highest value.
 spread() { sort -g "$work/$1.$2" | awk 'NR == 1 { low = $1 } { high = $1 } END { printf "%.0f-%.0f", low, high }'; }
-
-# row TEXT NAME FIELD prints a line of the table of rates, if NAME was measured.
-row() {
-	[ -e "$work/$2.$3" ] || return 0
-	local echo=0
-	[ ! -e "$work/echo.ok_per_second" ] || echo=$(median echo ok_per_second)
-	awk -v text="$1" -v value="$(median "$2" "$3")" -v spread="$(spread "$2" "$3")" -v echo="$echo" \
-		-v cpu="$(median "$2" cpu_us_per_message)" \
-		'BEGIN { printf "| %-44s | %10.0f | %17s | %7s | %7.2f |\n", text, value, spread, (echo ? sprintf("%.1f%%", 100 * value / echo) : "-"), cpu }'
-}
-
-# latency TEXT NAME P50 P99 [P999 LATE] prints a line of the table of latencies.
-latency() {
-	[ -e "$work/$2.$3" ] || return 0
-	local field values=()
-	for field in "${@:3}"; do
-		values+=("$(median "$2" "$field")")
-	done
-	printf '| %-44s | %9s | %9s | %9s | %9s |\n' "$1" "${values[@]}" $([ $# -ge 6 ] || echo - -)
-}
-
-# gap TEXT NAME prints a line of the table of interruptions.
-gap() {
-	[ -e "$work/$2.longest_gap_ms" ] || return 0
-	awk -v text="$1" -v n="$(wc -l <"$work/$2.longest_gap_ms")" -v value="$(median "$2" longest_gap_ms)" -v spread="$(spread "$2" longest_gap_ms)" \
-		'BEGIN { printf "| %-44s | %5d | %8.0f | %14s |\n", text, n, value, spread }'
-}
 
 # wanted PART reports whether PART is selected.
 wanted() { [[ " $parts " == *" $1 "* ]]; }
@@ -335,6 +317,7 @@ sustained_by_client() {
 	for _ in $(seq "$runs"); do
 		for client in sdk built-in; do
 			sustained "$client"
+			until_imported "$client-codes" "$sustained_seconds" $((sustained_messages / 3)) --system-id otp --ucs2 --text "$code_text"
 		done
 	done
 }
@@ -350,6 +333,30 @@ slow_disk() {
 			stop_server
 		done
 	done
+}
+
+# megabytes FIELD prints a memory figure of the node, such as VmRSS.
+megabytes() { awk -v field="$1:" '$1 == field { printf "%.0f\n", $2 * 1024 / 1e6 }' "/proc/$pid/status"; }
+
+# note_memory NAME records the node's peak memory, and its memory once it is idle.
+note_memory() {
+	sleep 20 # An idle node returns its free memory within this time.
+	megabytes VmHWM >>"$work/$1.peak_mb"
+	megabytes VmRSS >>"$work/$1.idle_mb"
+}
+
+# opt_outs measures the memory of a node without opt-outs, after their import, and after a restart.
+opt_outs() {
+	seq 13900000000 $((13900000000 + opt_out_count - 1)) >"$work/opt-outs.txt"
+	start_node --http "$(http_of 1)"
+	note_memory empty
+	"$nodes/smppctl" optout import --http "$(http_of 1)" --account test "$work/opt-outs.txt" >"$work/import.log" 2>&1 ||
+		fail "smppctl optout import failed"
+	note_memory imported
+	stop_server
+	resume_node
+	note_memory restarted
+	stop_server
 }
 
 # search_under_load NAME sends messages with receipts at a steady rate. Five times, it runs
@@ -387,6 +394,9 @@ if [ -n "$old" ]; then
 	. cmd/smppload/bench_old.sh
 	exit
 fi
+for part in $parts; do
+	[[ " $default_parts slow-disk " == *" $part "* ]] || fail "BENCH_PARTS: unknown part $part; choose from: $default_parts slow-disk"
+done
 loadavg=$(cut -d ' ' -f 1 /proc/loadavg)
 streamed=-
 
@@ -399,77 +409,8 @@ if wanted http; then http_accepts; fi
 if wanted end-to-end; then end_to_end; fi
 if wanted sustained; then sustained_by_client; fi
 if wanted search; then for _ in $(seq "$runs"); do search_under_load searched; done; fi
+if wanted opt-outs; then for _ in $(seq "$runs"); do opt_outs; done; fi
 if wanted snapshot; then snapshots; fi
 if wanted away; then absences; fi
 if wanted failover; then failovers; fi
-
-cat <<END
-
-$("$nodes/smppbridged" version) on $(awk -F ': ' '/^model name/ { print $2; exit }' /proc/cpuinfo)
-$(nproc) processors shared with the load generator, $(uname -sr), $(stat -f -c %T "$work"); load average before: $loadavg
-9 binds, window 200, medians of $runs runs
-
-| messages per second                          |     median |    lowest-highest | of echo | gen. us |
-| -------------------------------------------- | ---------: | ----------------: | ------: | ------: |
-END
-row "echo server, nothing kept: the ceiling" echo ok_per_second
-row "durable accepts, dispatcher paused" durable ok_per_second
-row "durable accepts of three nodes, all here" three ok_per_second
-row "  two of three submitted to" before ok_per_second
-row "  while the third is away" without ok_per_second
-row "  while it is back and catches up" meanwhile ok_per_second
-row "HTTP accepts with a ref, 200 connections" http ok_per_second
-row "  when $http_rate/s are offered" http-at-rate ok_per_second
-row "end to end with receipts, batchable" batched completed_per_second
-row "end to end with receipts, one call each" single completed_per_second
-row "sustained: batchable, and in the journal" sdk-full imported_per_second
-row "  with the built-in client" built-in-full imported_per_second
-for ms in 10 30; do
-	row "one bind, syncs of $ms ms, window 1" "sync-$ms-1" ok_per_second
-	row "  window 10" "sync-$ms-10" ok_per_second
-done
-cat <<END
-
-| milliseconds                                 |       p50 |       p99 |     p99.9 | gen. late |
-| -------------------------------------------- | --------: | --------: | --------: | --------: |
-END
-latency "submit_sm_resp at $rate/s, echo" echo-at-rate p50_ms p99_ms p999_ms late_p99_ms
-latency "submit_sm_resp at $rate/s, durable" durable-at-rate p50_ms p99_ms p999_ms late_p99_ms
-latency "submit_sm_resp at $rate3/s, three nodes" three-at-rate p50_ms p99_ms p999_ms late_p99_ms
-latency "  two of three, a state of $streamed MB" filled p50_ms p99_ms p999_ms late_p99_ms
-latency "  while that is streamed to the third" streaming p50_ms p99_ms p999_ms late_p99_ms
-latency "  while one that was away catches up" catching p50_ms p99_ms p999_ms late_p99_ms
-latency "HTTP response at $http_rate/s, durable" http-at-rate p50_ms p99_ms p999_ms late_p99_ms
-latency "receipt, batchable, all submitted at once" batched receipt_p50_ms receipt_p99_ms
-latency "receipt, one call each, all at once" single receipt_p50_ms receipt_p99_ms
-cat <<END
-
-| milliseconds without ESME_ROK on other nodes | times |   median | lowest-highest |
-| -------------------------------------------- | ----: | -------: | -------------: |
-END
-gap "leader killed (kill -9)" killed
-gap "leader stopped (SIGTERM)" stopped
-cat <<END
-
-gen. us: processor time of the load generator per message. gen. late: how late the
-generator itself sent, 99 of 100; the latencies contain it.
-END
-if wanted defaults; then print_defaults; fi
-if wanted clients; then print_clients; fi
-if [ -e "$work/single.completed_per_second" ]; then
-	awk -v node="$(median single completed_per_second)" -v sdk="$(median sdk ok_per_second)" -v spread="$(spread sdk ok_per_second)" \
-		'BEGIN { printf "The SDK alone against the same simulator: %.0f calls/s (%s); the node, one call each: %.0f%% of it.\n", sdk, spread, 100 * node / sdk }'
-fi
-if wanted sustained; then
-	echo "A message at $search_rate/s, with its receipt and its import: $(median sdk-steady node_us) us of the node's CPU time," \
-		"or $(median built-in-steady node_us) us with the built-in client."
-fi
-if [ -e "$work/searched.missed" ]; then
-	echo "find --phone at $search_rate/s, for a message of 2 s ago: $(median searched find_ms) ms, longest" \
-		"$(spread searched longest_find_ms) ms, not found $(spread searched missed) of 5; submit_sm_resp p99 $(median searched p99_ms) ms."
-fi
-for file in "$work"/*.seconds; do
-	[ -e "$file" ] || continue
-	name=$(basename "$file" .seconds)
-	echo "$name: $(median "$name" seconds) s, of $(tr '\n' ' ' <"$file")"
-done
+print_results

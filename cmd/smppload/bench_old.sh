@@ -89,9 +89,7 @@ after_a_day() {
 # memory writes the node's peak resident memory, and its resident memory 3 s after the load.
 memory() {
 	sleep 3
-	awk '{ mb[$1] = $2 * 1024 / 1e6 }
-		END { printf "BenchmarkMemory 1 %.0f peak-megabytes %.0f resident-megabytes\n", mb["VmHWM:"], mb["VmRSS:"] }' \
-		"/proc/$pid/status" >>"$work/$build.txt"
+	echo "BenchmarkMemory 1 $(megabytes VmHWM) peak-megabytes $(megabytes VmRSS) resident-megabytes" >>"$work/$build.txt"
 }
 
 [ -e "$old/go.mod" ] || fail "OLD: $old is not a checkout; make one with: git worktree add $old VERSION"
