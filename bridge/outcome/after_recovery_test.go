@@ -3,10 +3,12 @@ package outcome
 import (
 	"errors"
 	"fmt"
+	"strings"
 	"testing"
 
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/provider"
+	"smppbridge/bridge/statetest"
 	"smppbridge/store"
 )
 
@@ -31,48 +33,82 @@ func TestCarries(t *testing.T) {
 }
 
 func TestCarriesAcrossAReplacement(t *testing.T) {
-	inRig(t, "SMS_1 replaces SMS_0", func(t *testing.T, r *rig) {
-		absent := &policy.Missing{Templates: map[string]provider.AuditState{"SMS_1": provider.AuditAbsent}}
-		second := *r.pol.Routes["api"]
-		second.Account = "second"
-		r.pol.Routes["second"] = &second
-		r.pol.Missing = map[string]*policy.Missing{"second": absent}
-		held := store.Message{Account: "shop", SignName: "测试", TemplateCode: "SMS_1", Params: `{"content":"x"}`}
-		if carries(r.pol, &provider.SentSMS{Template: "SMS_9", Content: "【测试】知x"}, &held) {
-			t.Error("an unknown code counts as the successor of a template that one account still approves")
+	pol := loadPolicy(t, statetest.NewNodeAt(t, store.Version), rigPolicy, map[string]*policy.Missing{"default": lacksSMS1()}).Load()
+	for _, tt := range []struct {
+		stored, listed, content string
+		want                    bool
+	}{
+		{"SMS_0", "SMS_1", "x", true},
+		{"SMS_0", "SMS_0", "x", true},
+		{"SMS_1", "SMS_0", "x", true},
+		{"SMS_0", "SMS_1", "y", false},
+		// The recovered policy does not know SMS_9 yet.
+		{"SMS_1", "SMS_9", "【测试】知x", true},
+		{"SMS_1", "SMS_9", "【测试】未知x", false},
+		{"SMS_1", "SMS_9", "【别家】知x", false},
+		{"SMS_1", "SMS_9", "【旧名】知x", true},
+		{"SMS_1", "SMS_9", "知x", true},
+		{"SMS_1", "SMS_9", "【测试】", false},
+		// Only a template with the same wording and class can have become the successor.
+		{"SMS_1", "SMS_7", "【旧名】知x", true},
+		{"SMS_1", "SMS_8", "【旧名】知x", false},
+		{"SMS_1", "SMS_6", "【旧名】知x", false},
+		{"SMS_1", "", "【旧名】知x", false},
+	} {
+		m := asSent(pol, "api", store.Message{Account: "shop", SignName: "旧名", TemplateCode: tt.stored, Params: `{"content":"x"}`})
+		if got := carries(pol, &provider.SentSMS{Template: tt.listed, Content: tt.content}, &m); got != tt.want {
+			t.Errorf("%+v: got %t", tt, got)
 		}
-		r.pol.Missing[r.pol.Routes["api"].Account] = absent
-		for _, tt := range []struct {
-			stored, listed, content string
-			want                    bool
-		}{
-			{"SMS_0", "SMS_1", "x", true},
-			{"SMS_0", "SMS_0", "x", true},
-			{"SMS_1", "SMS_0", "x", true},
-			{"SMS_0", "SMS_1", "y", false},
-			// The recovered policy does not know SMS_9 yet.
-			{"SMS_1", "SMS_9", "【测试】知x", true},
-			{"SMS_1", "SMS_9", "【测试】未知x", false},
-			{"SMS_1", "SMS_9", "【别家】知x", false},
-			{"SMS_1", "SMS_9", "【旧名】知x", true},
-			{"SMS_1", "SMS_9", "知x", true},
-			{"SMS_1", "SMS_9", "【测试】", false},
-			// Only a template with the same wording and class can have become the successor.
-			{"SMS_1", "SMS_7", "【旧名】知x", true},
-			{"SMS_1", "SMS_8", "【旧名】知x", false},
-			{"SMS_1", "SMS_6", "【旧名】知x", false},
-			{"SMS_1", "", "【旧名】知x", false},
-		} {
-			m := asSent(r.pol, "api", store.Message{Account: "shop", SignName: "旧名", TemplateCode: tt.stored, Params: `{"content":"x"}`})
-			if got := carries(r.pol, &provider.SentSMS{Template: tt.listed, Content: tt.content}, &m); got != tt.want {
-				t.Errorf("%+v: got %t", tt, got)
+	}
+	long := store.Message{Account: "shop", TemplateCode: "SMS_1", DataCoding: 8, Text: "\x77\xe5\x00y"}
+	if !carries(pol, &provider.SentSMS{Template: "SMS_9", Content: "【测试】知y"}, &long) {
+		t.Error("a long message that names its template is not recognised")
+	}
+}
+
+func lacksSMS1() *policy.Missing {
+	return &policy.Missing{Templates: map[string]provider.AuditState{"SMS_1": provider.AuditAbsent}}
+}
+
+// An unknown code counts as a successor only if no route can still send the message with its own template.
+func TestWithdrawalWithTwoProviderAccounts(t *testing.T) {
+	lacksSignature := &policy.Missing{Signatures: map[string]provider.AuditState{"测试": provider.AuditAbsent}}
+	for _, tt := range []struct {
+		name          string
+		settings      string // of the second account's route
+		first, second *policy.Missing
+		want          bool
+	}{
+		{"both approve", "", nil, nil, false},
+		{"only the first approves", "", nil, lacksSMS1(), false},
+		{"only the second approves", "", lacksSMS1(), nil, false},
+		{"neither approves", "", lacksSMS1(), lacksSMS1(), true},
+		{"only the signature is withdrawn", "", lacksSignature, lacksSignature, false},
+		{"the second lacks the signature", "", lacksSMS1(), lacksSignature, true},
+		{"the second lists this template", "templates: [SMS_1]", lacksSMS1(), nil, false},
+		{"the second lists other templates", "templates: [SMS_2]", lacksSMS1(), nil, true},
+		{"the second lists the current signature", "signatures: [测试]", lacksSMS1(), nil, false},
+		{"the second lists other signatures", "signatures: [别家]", lacksSMS1(), nil, true},
+		{"the second serves other accounts", "only_named: true", lacksSMS1(), nil, true},
+		{"the second serves other countries", "countries: ['+852']", lacksSMS1(), nil, true},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			doc := strings.NewReplacer(
+				"signatures: [测试]", "signatures: [测试, 别家]",
+				"routes:\n", "routes:\n  - {name: second, endpoint: '127.0.0.1:4', account: second, "+tt.settings+"}\n",
+			).Replace(rigPolicy)
+			missing := map[string]*policy.Missing{"default": tt.first, "second": tt.second}
+			pol := loadPolicy(t, statetest.NewNodeAt(t, store.Version), doc, missing).Load()
+			short := rigMessage()
+			short.SignName = "旧名"
+			long := store.Message{Account: "shop", Phone: short.Phone, TemplateCode: "SMS_1", DataCoding: 8, Text: "\x77\xe5\x00x"}
+			for kind, m := range map[string]store.Message{"short": short, "long": long} {
+				if got := carries(pol, &provider.SentSMS{Template: "SMS_9", Content: "【测试】知x"}, &m); got != tt.want {
+					t.Errorf("%s message: carries() = %t, want %t", kind, got, tt.want)
+				}
 			}
-		}
-		long := store.Message{Account: "shop", TemplateCode: "SMS_1", DataCoding: 8, Text: "\x77\xe5\x00y"}
-		if !carries(r.pol, &provider.SentSMS{Template: "SMS_9", Content: "【测试】知y"}, &long) {
-			t.Error("a long message that names its template is not recognised")
-		}
-	})
+		})
+	}
 }
 
 func TestHeldMessageAwaitsItsReport(t *testing.T) {

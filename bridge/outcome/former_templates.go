@@ -25,6 +25,9 @@ func carriesAsSuccessor(pol *policy.Policy, s *provider.SentSMS, m store.Message
 	if m.Params == "" { // The client of a long message has named the template.
 		_, _ = acct.MatchJoined(&m) // Without a match, m has no values, and no SMS fits.
 	}
+	if !isWithdrawn(acct, t, &m) { // Only a withdrawal suggests a replacement. Otherwise the SMS is another message.
+		return false
+	}
 	sign, found := beforeText(s.Content, t, m.Params)
 	sign = strings.Trim(sign, "【】[]")
 	current := acct.TemplateSet.CurrentSignature(m.SignName)
@@ -32,12 +35,8 @@ func carriesAsSuccessor(pol *policy.Policy, s *provider.SentSMS, m store.Message
 	return found && (sign == "" || sign == withoutSpaces(m.SignName) || sign == withoutSpaces(current))
 }
 
-// mayReplace reports whether a later policy can have replaced t with the given code. Only a withdrawal
-// suggests that. Otherwise an SMS with another code is another message.
+// mayReplace reports whether a later policy can have replaced t with the given code.
 func mayReplace(pol *policy.Policy, code string, t *policy.Template) bool {
-	if !isWithdrawn(pol, t) {
-		return false
-	}
 	other := pol.Templates[pol.Doc.CurrentTemplate(code)]
 	if other == nil {
 		return code != ""
@@ -45,18 +44,21 @@ func mayReplace(pol *policy.Policy, code string, t *policy.Template) bool {
 	return other.Approved() == t.Approved() && other.Class == t.Class
 }
 
-// isWithdrawn reports whether the provider accounts of all Dysmsapi routes lack the approval of t.
-func isWithdrawn(pol *policy.Policy, t *policy.Template) bool {
+// isWithdrawn reports whether t has lost its approval on the Dysmsapi routes that could otherwise send m.
+func isWithdrawn(acct *policy.Account, t *policy.Template, m *store.Message) bool {
+	sign := acct.TemplateSet.CurrentSignature(m.SignName)
 	withdrawn := false
-	for _, r := range pol.Routes {
-		if r.Kind != configs.KindDysmsapi {
+	for _, r := range acct.AllowedRoutes {
+		templateState, signatureState, offered := r.Lacks(t.Code, sign)
+		isCandidate := r.Kind == configs.KindDysmsapi && offered && r.Reaches(acct, t, m)
+		if !isCandidate {
 			continue
 		}
-		missing := pol.Missing[r.Account]
-		if missing == nil || missing.Templates[t.Code] == "" {
+		if templateState != "" {
+			withdrawn = true
+		} else if signatureState == "" { // This route can still send m.
 			return false
 		}
-		withdrawn = true
 	}
 	return withdrawn
 }
