@@ -19,7 +19,7 @@
 'tokens of queue %s': '队列 %s 的临时凭证'
 'Check the endpoint in the policy, the firewall and the security group.': '请检查策略中的服务地址、防火墙和安全组。'
 '%s: %s accepts connections': '%s：%s 可以连接'
-'Check the route, and the environment variable HTTPS_PROXY.': '请检查通道和环境变量 HTTPS_PROXY。'
+'Check the route, and the environment variables HTTPS_PROXY and DEBUG.': '请检查通道，以及环境变量 HTTPS_PROXY 和 DEBUG。'
 'Check the endpoint in the policy, the firewall and the security group. Behind a proxy, set HTTPS_PROXY.': '请检查策略中的服务地址、防火墙和安全组。如需代理，请设置 HTTPS_PROXY。'
 '%s: the clock differs from the API''s by %v': '%s：时钟与 API 相差 %v'
 'Start chrony, or run: timedatectl set-ntp true': '请启动 chrony，或运行：timedatectl set-ntp true'

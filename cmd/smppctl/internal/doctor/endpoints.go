@@ -217,7 +217,7 @@ func (p *probe) checkAPI(ctx context.Context) {
 		Routes:    []aliyun.Route{{Name: p.Name, Endpoint: p.Addr, Plain: p.Plain, Credentials: keys, Workers: 1, Timeout: p.Timeout, SDK: p.usesSDK()}},
 	})
 	if err != nil {
-		p.add(Fail, "endpoint", err.Error(), p.sprintf("Check the route, and the environment variable HTTPS_PROXY."))
+		p.add(Fail, "endpoint", err.Error(), p.sprintf("Check the route, and the environment variables HTTPS_PROXY and DEBUG."))
 		return
 	}
 	began := time.Now()
