@@ -70,9 +70,10 @@ func lacksSMS1() *policy.Missing {
 	return &policy.Missing{Templates: map[string]provider.AuditState{"SMS_1": provider.AuditAbsent}}
 }
 
-// An unknown code counts as a successor only if no route can still send the message with its own template.
+// An unknown code counts as a successor only after a rejection, or if no route can send the message with its own template.
 func TestWithdrawalWithTwoProviderAccounts(t *testing.T) {
 	lacksSignature := &policy.Missing{Signatures: map[string]provider.AuditState{"测试": provider.AuditAbsent}}
+	rejected := &policy.Missing{Templates: map[string]provider.AuditState{"SMS_1": provider.AuditRejected}}
 	for _, tt := range []struct {
 		name          string
 		settings      string // of the second account's route
@@ -83,6 +84,9 @@ func TestWithdrawalWithTwoProviderAccounts(t *testing.T) {
 		{"only the first approves", "", nil, lacksSMS1(), false},
 		{"only the second approves", "", lacksSMS1(), nil, false},
 		{"neither approves", "", lacksSMS1(), lacksSMS1(), true},
+		{"the first has rejected it", "", rejected, nil, true},
+		{"the second has rejected it", "", nil, rejected, true},
+		{"the second has rejected it, but serves other accounts", "only_named: true", nil, rejected, false},
 		{"only the signature is withdrawn", "", lacksSignature, lacksSignature, false},
 		{"the second lacks the signature", "", lacksSMS1(), lacksSignature, true},
 		{"the second lists this template", "templates: [SMS_1]", lacksSMS1(), nil, false},

@@ -45,22 +45,26 @@ func mayReplace(pol *policy.Policy, code string, t *policy.Template) bool {
 }
 
 // isWithdrawn reports whether t has lost its approval on the Dysmsapi routes that could otherwise send m.
+// A template is normally absent from other provider accounts, so absence counts only if no route can send m.
 func isWithdrawn(acct *policy.Account, t *policy.Template, m *store.Message) bool {
 	sign := acct.TemplateSet.CurrentSignature(m.SignName)
-	withdrawn := false
+	absent, sendable := false, false
 	for _, r := range acct.AllowedRoutes {
 		templateState, signatureState, offered := r.Lacks(t.Code, sign)
 		isCandidate := r.Kind == configs.KindDysmsapi && offered && r.Reaches(acct, t, m)
 		if !isCandidate {
 			continue
 		}
-		if templateState != "" {
-			withdrawn = true
-		} else if signatureState == "" { // This route can still send m.
-			return false
+		switch templateState {
+		case "":
+			sendable = sendable || signatureState == ""
+		case provider.AuditAbsent:
+			absent = true
+		default: // The provider lists the template without an approval.
+			return true
 		}
 	}
-	return withdrawn
+	return absent && !sendable
 }
 
 // beforeText returns what precedes the filled template at the end of an SMS. It ignores spaces.
