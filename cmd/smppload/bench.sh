@@ -159,9 +159,12 @@ load() {
 }
 
 # node_ticks prints the CPU time of all running nodes, in clock ticks.
-node_ticks() {
+node_ticks() { ticks_of $pid "${pids[@]}"; }
+
+# ticks_of PID... prints the CPU time of processes, in clock ticks.
+ticks_of() {
 	local p
-	for p in $pid "${pids[@]}"; do
+	for p; do
 		cat "/proc/$p/stat"
 	done | awk '{ ticks += $14 + $15 } END { print ticks + 0 }'
 }
@@ -201,6 +204,14 @@ spread() { sort -g "$work/$1.$2" | awk 'NR == 1 { low = $1 } { high = $1 } END {
 
 # wanted PART reports whether PART is selected.
 wanted() { [[ " $parts " == *" $1 "* ]]; }
+
+# check_parts PARTS ends the script if a selected part is not among PARTS.
+check_parts() {
+	local part
+	for part in $parts; do
+		[[ " $1 " == *" $part "* ]] || fail "BENCH_PARTS: unknown part $part; choose from: $1"
+	done
+}
 
 accepts() {
 	echo "accepts: $runs runs of $seconds s each" >&2
@@ -394,9 +405,7 @@ if [ -n "$old" ]; then
 	. cmd/smppload/bench_old.sh
 	exit
 fi
-for part in $parts; do
-	[[ " $default_parts slow-disk " == *" $part "* ]] || fail "BENCH_PARTS: unknown part $part; choose from: $default_parts slow-disk"
-done
+check_parts "$default_parts slow-disk"
 loadavg=$(cut -d ' ' -f 1 /proc/loadavg)
 streamed=-
 

@@ -114,11 +114,11 @@ cost_of_codes() {
 	choose_client "$(listener_of http)"
 	# The first bind checks a password hash.
 	load warm-up --binds 1 --system-id otp --ucs2 --text "$code_text" --messages 1 --duration 0 --dest-prefix 139
-	ticks=$(node_ticks)
+	ticks=$(ticks_of "$pid")
 	submit otp "$code_text" --messages "$codes" --rate 400 &
 	pids[2]=$!
 	await $((120 + seconds)) all_acknowledged "$codes"
-	echo $((1000000 * ($(node_ticks) - ticks) / $(getconf CLK_TCK) / codes)) >>"$work/$client.code_us"
+	echo $((1000000 * ($(ticks_of "$pid") - ticks) / $(getconf CLK_TCK) / codes)) >>"$work/$client.code_us"
 	end_member 2 TERM
 	stop_server
 	stop_cluster

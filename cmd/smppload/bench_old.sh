@@ -14,7 +14,9 @@
 #   BENCH_SUSTAINED_SECONDS  minimum length of the sustained run (0: one list)
 #   BENCH_SUSTAINED, BENCH_SEARCH_RATE, BENCH_SEARCH_AFTER, BENCH_MESSAGES, BENCH_PORT, BENCH_DIR, BENCH_STOLEN
 
-parts=${BENCH_PARTS:-search sustained memory end-to-end}
+default_parts='search sustained memory end-to-end'
+parts=${BENCH_PARTS:-$default_parts}
+check_parts "$default_parts"
 client=built-in # Older builds do not use the SDK in `smppbridged dev`.
 runs=${BENCH_RUNS:-5}
 seconds=${BENCH_SECONDS:-2}

@@ -4,7 +4,7 @@ print_results() {
 	echo
 	echo "$("$nodes/smppbridged" version) on $(awk -F ': ' '/^model name/ { print $2; exit }' /proc/cpuinfo)"
 	echo "$(nproc) processors shared with the load generator, $(uname -sr), $(stat -f -c %T "$work"); load average before: $loadavg"
-	echo "Medians of $runs runs; 9 binds with window 200, unless stated otherwise"
+	echo "Medians of $runs runs"
 	table rate_rows <<END
 | messages per second                          |     median |    lowest-highest | of echo | gen. us |
 | -------------------------------------------- | ---------: | ----------------: | ------: | ------: |
@@ -124,7 +124,7 @@ print_sentences() {
 			'BEGIN { printf "The SDK alone against the same simulator: %.0f calls/s (%s); the node, one call each: %.0f%% of it.\n", sdk, spread, 100 * node / sdk }'
 	fi
 	if wanted sustained; then
-		echo "A message at $search_rate/s, with its receipt and its import: $(median sdk-steady node_us) us of the node's CPU time," \
+		echo "A message at $search_rate/s, with its receipt and its import: $(median sdk-steady node_us) us of CPU time with the simulator," \
 			"or $(median built-in-steady node_us) us with the built-in client."
 	fi
 	if [ -e "$work/searched.missed" ]; then
