@@ -73,7 +73,10 @@ func lacksSMS1() *policy.Missing {
 // An unknown code counts as a successor only after a rejection, or if no route can send the message with its own template.
 func TestWithdrawalWithTwoProviderAccounts(t *testing.T) {
 	lacksSignature := &policy.Missing{Signatures: map[string]provider.AuditState{"测试": provider.AuditAbsent}}
-	rejected := &policy.Missing{Templates: map[string]provider.AuditState{"SMS_1": provider.AuditRejected}}
+	listedAs := func(state provider.AuditState) *policy.Missing {
+		return &policy.Missing{Templates: map[string]provider.AuditState{"SMS_1": state}}
+	}
+	rejected := listedAs(provider.AuditRejected)
 	for _, tt := range []struct {
 		name          string
 		settings      string // of the second account's route
@@ -82,9 +85,11 @@ func TestWithdrawalWithTwoProviderAccounts(t *testing.T) {
 	}{
 		{"both approve", "", nil, nil, false},
 		{"only the first approves", "", nil, lacksSMS1(), false},
-		{"only the second approves", "", lacksSMS1(), nil, false},
+		{"the second approves, or its approvals are unknown", "", lacksSMS1(), nil, false},
 		{"neither approves", "", lacksSMS1(), lacksSMS1(), true},
 		{"the first has rejected it", "", rejected, nil, true},
+		{"the first reviews it again", "", listedAs(provider.AuditPending), nil, true},
+		{"the first has cancelled its review", "", listedAs(provider.AuditWithdrawn), nil, true},
 		{"the second has rejected it", "", nil, rejected, true},
 		{"the second has rejected it, but serves other accounts", "only_named: true", nil, rejected, false},
 		{"only the signature is withdrawn", "", lacksSignature, lacksSignature, false},

@@ -60,7 +60,7 @@ func isWithdrawn(acct *policy.Account, t *policy.Template, m *store.Message) boo
 			sendable = sendable || signatureState == ""
 		case provider.AuditAbsent:
 			absent = true
-		default: // The provider lists the template without an approval.
+		default: // The provider lists the template without an approval. That outweighs what other routes say.
 			return true
 		}
 	}
