@@ -158,7 +158,8 @@ load() {
 	note "$name"
 }
 
-# node_ticks prints the CPU time of all running nodes, in clock ticks.
+# node_ticks prints the CPU time of all running nodes, in clock ticks. After start_site, it also counts
+# the simulator and the load generators.
 node_ticks() { ticks_of $pid "${pids[@]}"; }
 
 # ticks_of PID... prints the CPU time of processes, in clock ticks.

@@ -37,7 +37,7 @@ table() {
 
 rate_rows() {
 	local ms
-	row "echo server, nothing kept: the ceiling" echo ok_per_second
+	row "echo server, nothing kept" echo ok_per_second
 	row "durable accepts, dispatcher paused" durable ok_per_second
 	row "durable accepts of three nodes, all here" three ok_per_second
 	row "  two of three submitted to" before ok_per_second
@@ -124,8 +124,8 @@ print_sentences() {
 			'BEGIN { printf "The SDK alone against the same simulator: %.0f calls/s (%s); the node, one call each: %.0f%% of it.\n", sdk, spread, 100 * node / sdk }'
 	fi
 	if wanted sustained; then
-		echo "A message at $search_rate/s, with its receipt and its import: $(median sdk-steady node_us) us of CPU time with the simulator," \
-			"or $(median built-in-steady node_us) us with the built-in client."
+		echo "A message at $search_rate/s, with its receipt, its import and the simulator:" \
+			"$(median sdk-steady node_us) us of CPU time with the SDK, or $(median built-in-steady node_us) us with the built-in client."
 	fi
 	if [ -e "$work/searched.missed" ]; then
 		echo "find --phone at $search_rate/s, for a message of 2 s ago: $(median searched find_ms) ms, longest" \
