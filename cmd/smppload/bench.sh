@@ -10,7 +10,7 @@
 #   BENCH_PARTS     parts to measure (defaults clients accepts latency http end-to-end sustained search opt-outs
 #                   snapshot away failover); the further part slow-disk needs strace
 #   BENCH_RUNS      runs of each measurement (3)
-#   BENCH_SECONDS   length of an accept run (10)
+#   BENCH_SECONDS   length of an accept run, and of the runs of clients and slow-disk (10)
 #   BENCH_RATE      messages per second for the latency of one node (20000)
 #   BENCH_3RATE     the same for three nodes (10000)
 #   BENCH_HTTP_RATE the same for the HTTP API of one node (10000)
