@@ -31,8 +31,8 @@ const (
 //
 // A message can appear at a position that readTo has already passed. This happens if the store
 // applies the message's Raft command late, or if the message is retried on another route. So
-// when a retry is recorded, readTo moves back to the retry's due time. It also moves back
-// periodically; see rewindAge and rewindAll.
+// when a retry is recorded, readTo moves back to the retry's due time. It also moves back for
+// new messages (see rewindForAccepted), and periodically (see rewindAge and rewindAll).
 type backlog struct {
 	name     string // account name
 	lane     store.Action
@@ -42,6 +42,8 @@ type backlog struct {
 	waiting   map[group]store.DueCursor // cursor before the first waiting message of each group
 	rewound   time.Time                 // time of the last rewind by rewindAge
 	refreshed time.Time                 // time of the last rewind to the beginning
+
+	newAfter store.DueCursor // messages that were accepted since the previous round come after this position
 
 	searchedTo store.DueCursor // where the next search among suspects begins (see probeItems)
 
@@ -97,6 +99,17 @@ func (q *backlog) rewind(at int64) {
 	}
 }
 
+// rewindForAccepted moves readTo back if the store has new messages. They are due from the
+// timestamp of their command, which the previous round may have passed during their commit.
+func (q *backlog) rewindForAccepted(s *store.Store) {
+	last := s.LastNumber()
+	hasNew := last != q.newAfter.Number
+	if hasNew && less(q.newAfter, q.readTo) {
+		q.readTo = q.newAfter
+	}
+	q.newAfter = store.DueCursor{At: s.Clock(), Number: last}
+}
+
 // startRound chooses the positions from which this round reads the backlog. acct is nil if the
 // account was removed from the policy.
 func (q *backlog) startRound(pl *planner, acct *policy.Account, now time.Time) {
@@ -109,6 +122,7 @@ func (q *backlog) startRound(pl *planner, acct *policy.Account, now time.Time) {
 		q.rewind(now.Add(-rewindAge).UnixMilli())
 		q.rewound = now
 	}
+	q.rewindForAccepted(pl.node.Store)
 	q.releaseHeld(pl.routes, now)
 	for w, at := range q.waiting {
 		if !w.held && pl.routes.hasRoom(w, now) {

@@ -177,6 +177,44 @@ func dueBefore(t *testing.T, by, within time.Duration) {
 	})
 }
 
+// A new message is due from the timestamp of its command, but appears only after the commit. A
+// round in between may read past that time. The next round must still find the message.
+func TestMessageCommittedBehindTheCursor(t *testing.T) {
+	inRig(t, func(t *testing.T, r *rig) {
+		const commitTime = 10 * time.Millisecond
+		r.queueOnFullRoute()
+		attempt := r.beginCall(r.acceptTo("mixed", "众hello", 1))
+		retry := store.Outcome{Attempt: attempt, Kind: store.OutcomeRetry, DueAt: r.node.Now().Add(commitTime / 2).UnixMilli()}
+		r.apply(&store.Finish{Outcomes: []store.Outcome{retry}})
+		r.cluster.ShowLate(commitTime)
+		r.acceptTo("mixed", "批hello", 2)
+		pass(commitTime / 2)
+		if got := callsOf(r.planRound(64)); got != "SMS_4:1" {
+			t.Fatalf("during the commit: calls = %q, want SMS_4:1", got)
+		}
+		pass(commitTime / 2)
+		if got := callsOf(r.planRound(64)); !strings.Contains(got, "SMS_3:1") {
+			t.Errorf("after the commit: calls = %q, want them to include SMS_3:1", got)
+		}
+	})
+}
+
+// Without new messages, the planner does not return to the state clock, which can be long ago.
+func TestDueSinceTheLastCommitIsNotReadAgain(t *testing.T) {
+	inRig(t, func(t *testing.T, r *rig) {
+		r.queueOnFullRoute()
+		attempt := r.beginCall(r.acceptTo("mixed", "知hello", 9))
+		retry := store.Outcome{Attempt: attempt, Kind: store.OutcomeRetry, DueAt: r.node.Now().Add(time.Millisecond).UnixMilli()}
+		r.apply(&store.Finish{Outcomes: []store.Outcome{retry}})
+		pass(time.Millisecond)
+		for i, want := range []int{1, 0} {
+			if dr := r.planRound(64); dr.reads != want {
+				t.Errorf("round %d: messages read = %d, want %d", i+1, dr.reads, want)
+			}
+		}
+	})
+}
+
 // The search for a route's waiting messages ends where the unread messages begin.
 func TestNewMessagesAreNotSearchedForAnotherRoute(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
