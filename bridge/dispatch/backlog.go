@@ -32,7 +32,7 @@ const (
 // A message can appear at a position that readTo has already passed. This happens if the store
 // applies the message's Raft command late, or if the message is retried on another route. So
 // when a retry is recorded, readTo moves back to the retry's due time. It also moves back for
-// new messages (see rewindForAccepted), and periodically (see rewindAge and rewindAll).
+// new messages (see rewindAfterCommit), and periodically (see rewindAge and rewindAll).
 type backlog struct {
 	name     string // account name
 	lane     store.Action
@@ -99,15 +99,16 @@ func (q *backlog) rewind(at int64) {
 	}
 }
 
-// rewindForAccepted moves readTo back if the store has new messages. They are due from the
-// timestamp of their command, which the previous round may have passed during their commit.
-func (q *backlog) rewindForAccepted(s *store.Store) {
-	last := s.LastNumber()
-	hasNew := last != q.newAfter.Number
-	if hasNew && less(q.newAfter, q.readTo) {
+// rewindAfterCommit moves readTo back if the store has changed. A new or replaced message is due from
+// the timestamp of its command, which the previous round may have passed during the commit.
+func (q *backlog) rewindAfterCommit(s *store.Store) {
+	clock := s.Clock() // It is read first, so that a commit in between can only make the position too early.
+	position := store.DueCursor{At: clock, Number: s.LastNumber()}
+	hasChanged := position != q.newAfter
+	if hasChanged && less(q.newAfter, q.readTo) {
 		q.readTo = q.newAfter
 	}
-	q.newAfter = store.DueCursor{At: s.Clock(), Number: last}
+	q.newAfter = position
 }
 
 // startRound chooses the positions from which this round reads the backlog. acct is nil if the
@@ -122,7 +123,7 @@ func (q *backlog) startRound(pl *planner, acct *policy.Account, now time.Time) {
 		q.rewind(now.Add(-rewindAge).UnixMilli())
 		q.rewound = now
 	}
-	q.rewindForAccepted(pl.node.Store)
+	q.rewindAfterCommit(pl.node.Store)
 	q.releaseHeld(pl.routes, now)
 	for w, at := range q.waiting {
 		if !w.held && pl.routes.hasRoom(w, now) {

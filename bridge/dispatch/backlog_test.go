@@ -199,7 +199,7 @@ func TestMessageCommittedBehindTheCursor(t *testing.T) {
 	})
 }
 
-// Without new messages, the planner does not return to the state clock, which can be long ago.
+// Without a commit, the planner does not return to the state clock, which can be long ago.
 func TestDueSinceTheLastCommitIsNotReadAgain(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		r.queueOnFullRoute()
