@@ -69,3 +69,28 @@ func TestFailedCatchUpPauses(t *testing.T) {
 		}
 	})
 }
+
+// The node's clock can jump, or run at half speed. Neither may end a handover early, or delay its requests.
+func TestHandoverIgnoresTheWallClock(t *testing.T) {
+	for _, step := range []time.Duration{time.Hour, -time.Hour} {
+		inStoppedRig(t, step.String(), func(t *testing.T, r *rig) {
+			h := &pendingHandover{node: "n2", pause: minHandoverBackoff}
+			m := newMailbox(r.Courier, "absent")
+			m.updateRule() // Its first call discards the handovers.
+			m.ownership.handovers = []*pendingHandover{h}
+			askInVain := func() (asked bool) {
+				m.deliverOnce(t.Context())
+				asked = h.asking
+				synctest.Wait()
+				m.deliverOnce(t.Context())
+				return asked
+			}
+			askInVain()
+			r.cluster.Ahead.Add(int64(step))
+			time.Sleep(maxHandoverBackoff)
+			if asked := askInVain(); !asked || len(m.ownership.handovers) != 1 {
+				t.Errorf("asked again = %t, handovers = %d; want true and 1", asked, len(m.ownership.handovers))
+			}
+		})
+	}
+}

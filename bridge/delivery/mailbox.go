@@ -159,7 +159,7 @@ func (m *mailbox) deliverOnce(ctx context.Context) time.Duration {
 	m.takeResponses()
 	receivers, touch := m.updateOwnership()
 	m.answerInFlightQueries()
-	wait := m.askForHandovers(m.courier.node.Now())
+	wait := m.askForHandovers(m.courier.node.Steady())
 	if m.readOutbox(ctx) || m.toSubmitter && len(receivers) > 1 && m.readAhead() {
 		wait = 0
 	}
@@ -268,7 +268,7 @@ func (m *mailbox) updateOwnership() (receivers []*receiver, touch bool) {
 	if a := m.courier.policy.Load().Accounts[m.account]; a != nil && a.Webhook != "" {
 		receivers = nil // the account has a webhook, so its SMPP receivers get nothing
 	}
-	now, o := m.courier.node.Now(), &m.ownership
+	o := &m.ownership
 	touch = m.courier.node.Cluster.InTouch()
 	o.since = min(o.since, m.courier.node.Store.Clock()) // the store's clock may have jumped back
 	m.updateRule()
@@ -283,7 +283,7 @@ func (m *mailbox) updateOwnership() (receivers []*receiver, touch bool) {
 	if touch {
 		o.lastContact = time.Now()
 	}
-	m.takeHandoverResults(results, now)
+	m.takeHandoverResults(results, m.courier.node.Steady())
 	if o.phase == absent && touch && len(receivers) > 0 && has(o.nodes, o.self) {
 		m.catchUp()
 	}
