@@ -14,6 +14,7 @@ import (
 const (
 	answerWithin = 23 * sec // the time that a node has for a submit_sm_resp
 	silentAfter  = 3        // unanswered deliver_sm in a row
+	minWindow    = 4        // a bind's smallest adaptive window
 	suspendFor   = time.Minute
 	scanEvery    = 10 * sec        // for reports without a call
 	pollAfter    = 2 * time.Minute // the first query for a missing report
@@ -29,6 +30,7 @@ func (j *judge) findOutboxObstacles(account int) spans {
 	for _, b := range filter(j.binds, func(b *bind) bool { return b.account == account }) {
 		bound = append(bound, b.span)
 		list = append(list, b.silences()...)
+		list = append(list, b.fullWindows()...)
 	}
 	for _, b := range filter(j.asked, func(b *bind) bool { return b.account == account }) {
 		// The state has a bind before the client hears of it, and until its end is committed.
@@ -65,6 +67,17 @@ func (b *bind) silences() (list spans) {
 			end = min(end, b.answered[next])
 		}
 		list = append(list, span{timeouts.to, end})
+	}
+	return list
+}
+
+// fullWindows returns the periods in which unanswered deliver_sm can fill the bind's adaptive window.
+func (b *bind) fullWindows() (list spans) {
+	for i := minWindow - 1; i < len(b.ignored); i++ {
+		firstTimeout := b.ignored[i-minWindow+1] + responseTimeout
+		if b.ignored[i] < firstTimeout {
+			list = append(list, span{b.ignored[i], min(firstTimeout, b.to)})
+		}
 	}
 	return list
 }
