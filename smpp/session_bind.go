@@ -58,6 +58,7 @@ func (s *Session) finishBind(seq uint32, resp *BindResp, opts Options) {
 		s.out = append(s.out, s.early...)
 		s.traceSent(s.out[start:])
 		s.early = nil
+		s.restartTimeoutsLocked()
 		s.queuedLocked()
 	}
 	s.mu.Unlock()

@@ -49,6 +49,17 @@ func (s *Session) expectLocked(resp CommandID, done func(Status, error)) uint32 
 	return seq
 }
 
+// restartTimeoutsLocked gives each pending request the whole response timeout from now. Requests
+// that were made during the bind have the server's default timeout, and are sent only afterwards.
+func (s *Session) restartTimeoutsLocked() {
+	deadline := s.timers.clock + s.opts.ResponseTimeout
+	for seq, r := range s.pending {
+		r.deadline = deadline
+		s.pending[seq] = r
+	}
+	s.timers.nextDeadline = deadline
+}
+
 // response handles a response from the ESME. It ignores the body, even a malformed one.
 func (s *Session) response(h *Header) {
 	s.mu.Lock()
