@@ -222,3 +222,31 @@ func TestShortBindsThatNeverRespondGetAllReceipts(t *testing.T) {
 		}
 	})
 }
+
+// A timeout frees its place in the window, even before the silence lifts the window.
+func TestTimeoutFreesAFullWindow(t *testing.T) {
+	inRig(t, func(t *testing.T, r *rig) {
+		conn, frames := r.bindReceiver("hasty", 0x34)
+		defer conn.Close()
+		next := func() uint32 {
+			header, _, err := frames.Next()
+			if err != nil || header.ID != smpp.DeliverSMID {
+				t.Fatalf("got %v and %v, want a deliver_sm", header.ID, err)
+			}
+			return header.Sequence
+		}
+		r.queue("hasty", 1)
+		if _, err := conn.Write(smpp.Append(nil, smpp.StatusOK, next(), &smpp.DeliverSMResp{})); err != nil {
+			t.Fatal(err)
+		}
+		r.queue("hasty", minWindow+1)
+		for range minWindow {
+			next()
+		}
+		began := time.Now()
+		next()
+		if waited := time.Since(began); waited.Round(time.Second) != 3*time.Second {
+			t.Errorf("the next receipt waited %v, want the response timeout of 3s", waited)
+		}
+	})
+}

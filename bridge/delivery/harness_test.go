@@ -40,6 +40,7 @@ accounts:
   - {system_id: any, password_hash: "HASH", sign_name: 测试}
   - {system_id: acked, password_hash: "HASH", sign_name: 测试, ack: submitted}
   - {system_id: spread, password_hash: "HASH", sign_name: 测试, receipt: {any_bind: true}}
+  - {system_id: hasty, password_hash: "HASH", sign_name: 测试, session: {response_timeout: 3s}}
 `
 
 // newCourier returns a Courier and its session registry. Both use a new store that contains
