@@ -100,7 +100,8 @@ func (q *backlog) rewind(at int64) {
 }
 
 // rewindAfterCommit moves readTo back if the store has changed. A new or replaced message is due from
-// the timestamp of its command, which the previous round may have passed during the commit.
+// the timestamp of its command, which the previous round may have passed during the commit. A replacement
+// within the millisecond of the previous commit is found only by the periodic rewind.
 func (q *backlog) rewindAfterCommit(s *store.Store) {
 	clock := s.Clock() // It is read first, so that a commit in between can only make the position too early.
 	position := store.DueCursor{At: clock, Number: s.LastNumber()}
