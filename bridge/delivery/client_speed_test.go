@@ -239,6 +239,7 @@ func TestTimeoutFreesAFullWindow(t *testing.T) {
 		if _, err := conn.Write(smpp.Append(nil, smpp.StatusOK, next(), &smpp.DeliverSMResp{})); err != nil {
 			t.Fatal(err)
 		}
+		pass(0) // The first receipt leaves the outbox.
 		r.queue("hasty", minWindow+1)
 		for range minWindow {
 			next()
