@@ -817,18 +817,22 @@ groups:
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#template-delivers-less'
 
       - alert: SmppbridgeTemplateBlocked
-        # The refusals end when the catalog sync notices the block. The last term then keeps the alert firing,
+        # The refusals end when the catalog sync notices the block. The second term then keeps the alert firing,
         # unless the catalog has more unsendable templates than there are alerts.
         expr: >-
           sum by (template) (
-            (smppbridge_bridge_template_results_total{error=~"031|032"} unless smppbridge_bridge_template_results_total offset 5m
-              and on (instance) up{job="smppbridge"} offset 5m == 1)
+            (smppbridge_bridge_template_results_total{error=~"031|032"} unless smppbridge_bridge_template_results_total{error=~"031|032"} offset 5m
+              and (smppbridge_bridge_template_results_total{error=~"031|032"} and on (instance) up{job="smppbridge"} offset 5m == 1
+                or count_over_time(smppbridge_bridge_template_results_total{error=~"031|032"}[5m])
+                  < on (instance) group_left () max by (instance) (sum_over_time(up{job="smppbridge"}[5m]))))
             or increase(smppbridge_bridge_template_results_total{error=~"031|032"}[5m])) > 0
           or (max by (template) (ALERTS{alertname="SmppbridgeTemplateBlocked",origin=""})
             and on () (max(smppbridge_bridge_catalog_unsendable) > 0) <= count(ALERTS{alertname="SmppbridgeTemplateBlocked",origin=""}))
           or label_replace(sum by (template) (
             (smppbridge_bridge_unroutable_total unless smppbridge_bridge_unroutable_total offset 5m
-              and on (instance) up{job="smppbridge"} offset 5m == 1)
+              and (smppbridge_bridge_unroutable_total and on (instance) up{job="smppbridge"} offset 5m == 1
+                or count_over_time(smppbridge_bridge_unroutable_total[5m])
+                  < on (instance) group_left () max by (instance) (sum_over_time(up{job="smppbridge"}[5m]))))
             or increase(smppbridge_bridge_unroutable_total[5m])) > 0, "origin", "policy", "", "")
         keep_firing_for: 10m
         labels: {severity: page, cause: template}

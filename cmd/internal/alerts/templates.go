@@ -1,6 +1,7 @@
 package alerts
 
 import (
+	"fmt"
 	"time"
 
 	"smppbridge/cmd/internal/adminapi"
@@ -30,19 +31,13 @@ var templateAlerts = []*Alert{{
 	}},
 	Prometheus: Rule{
 		Note: `
-			The refusals end when the catalog sync notices the block. The last term then keeps the alert firing,
+			The refusals end when the catalog sync notices the block. The second term then keeps the alert firing,
 			unless the catalog has more unsendable templates than there are alerts.`,
 		Expr: `
-			sum by (template) (
-			  (smppbridge_bridge_template_results_total{error=~"031|032"} unless smppbridge_bridge_template_results_total offset 5m
-			    and on (instance) up{job="smppbridge"} offset 5m == 1)
-			  or increase(smppbridge_bridge_template_results_total{error=~"031|032"}[5m])) > 0
+			sum by (template) (` + recentEvents(`smppbridge_bridge_template_results_total{error=~"031|032"}`) + `) > 0
 			or (max by (template) (ALERTS{alertname="SmppbridgeTemplateBlocked",origin=""})
 			  and on () (max(smppbridge_bridge_catalog_unsendable) > 0) <= count(ALERTS{alertname="SmppbridgeTemplateBlocked",origin=""}))
-			or label_replace(sum by (template) (
-			  (smppbridge_bridge_unroutable_total unless smppbridge_bridge_unroutable_total offset 5m
-			    and on (instance) up{job="smppbridge"} offset 5m == 1)
-			  or increase(smppbridge_bridge_unroutable_total[5m])) > 0, "origin", "policy", "", "")`,
+			or label_replace(sum by (template) (` + recentEvents(`smppbridge_bridge_unroutable_total`) + `) > 0, "origin", "policy", "", "")`,
 		Summary: `
 			{{ if $labels.origin }}Accepted messages fail, because the policy lacks the template {{ $labels.template }} or a route for them.
 			{{- else }}Alibaba Cloud rejects the template {{ $labels.template }} or its signature.{{ end }}`,
@@ -98,6 +93,22 @@ var templateAlerts = []*Alert{{
 		Cause:   "api", Follows: "cluster",
 	},
 }}
+
+// recentEvents returns a query for the last five minutes' events of a counter whose series appear at their
+// first event. Because "increase" misses a series' first sample, a new series counts with its whole value.
+//
+// A series is new if it was absent five minutes ago, and a successful scrape lacked it then or since.
+// A change of target labels therefore makes old series look new.
+// Events before a node's first successful scrape do not count, because their age is unknown. Do not compare
+// two such queries: if a batch spans that scrape, they can count different parts of it.
+func recentEvents(counter string) string {
+	return fmt.Sprintf(`
+		  (%[1]s unless %[1]s offset 5m
+		    and (%[1]s and on (instance) up{job="smppbridge"} offset 5m == 1
+		      or count_over_time(%[1]s[5m])
+		        < on (instance) group_left () max by (instance) (sum_over_time(up{job="smppbridge"}[5m]))))
+		  or increase(%[1]s[5m])`, counter)
+}
 
 const templateEvents = "bridge_template_event_timestamp_seconds"
 
