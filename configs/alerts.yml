@@ -16,7 +16,7 @@ groups:
         labels: {severity: page, cause: node, follows: disk}
         annotations:
           summary: Node {{ or $labels.node $labels.instance }} is down or unreachable.
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#node-down'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#node-down'
 
       - alert: SmppbridgeNoLeader
         # This also fires if no node is scraped.
@@ -25,14 +25,14 @@ groups:
         labels: {severity: page, cause: cluster}
         annotations:
           summary: The cluster has no leader; no message is accepted or sent.
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#no-leader'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#no-leader'
 
       - alert: SmppbridgeLeadershipUnstable
         expr: max(max_over_time(smppbridge_cluster_term[15m])) - min(min_over_time(smppbridge_cluster_term[15m])) > 3
         labels: {severity: warn, follows: cluster}
         annotations:
           summary: '{{ $value | printf "%.0f" }} leader elections in the last 15 minutes.'
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#leadership-unstable'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#leadership-unstable'
 
       - alert: SmppbridgeMemberMissing
         # This is the view of the leader. Three nodes cannot survive a second loss.
@@ -41,7 +41,7 @@ groups:
         labels: {severity: page, follows: node disk}
         annotations:
           summary: Member {{ $labels.member }} is not responding to its peers.
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#member-missing'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#member-missing'
 
       - alert: SmppbridgeLinkMissing
         expr: smppbridge_cluster_member_unreachable == 1
@@ -49,7 +49,7 @@ groups:
         labels: {severity: page}
         annotations:
           summary: Node {{ or $labels.node $labels.instance }} cannot reach {{ $labels.member }}, although both are running.
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#link-missing'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#link-missing'
 
       - alert: SmppbridgeMemberUnfit
         expr: smppbridge_member_unfit == 1
@@ -57,7 +57,7 @@ groups:
         labels: {severity: warn}
         annotations:
           summary: Node {{ or $labels.node $labels.instance }} cannot send ({{ $labels.reason }}).
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#member-unfit'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#member-unfit'
 
       - alert: SmppbridgeMemberDiffers
         expr: smppbridge_member_differs == 1
@@ -65,7 +65,7 @@ groups:
         labels: {severity: warn}
         annotations:
           summary: Node {{ or $labels.node $labels.instance }} differs from the other members in {{ $labels.setting }}.
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#member-differs'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#member-differs'
 
       - alert: SmppbridgeOutOfTouch
         expr: smppbridge_cluster_in_touch == 0
@@ -73,7 +73,7 @@ groups:
         labels: {severity: page, follows: disk cluster}
         annotations:
           summary: Node {{ or $labels.node $labels.instance }} has no contact with a leader; its ESMEs are not served.
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#out-of-touch'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#out-of-touch'
 
       - alert: SmppbridgeClockOff
         expr: abs(smppbridge_cluster_clock_offset_seconds) > 0.5
@@ -81,7 +81,7 @@ groups:
         labels: {severity: warn}
         annotations:
           summary: The clock of {{ or $labels.node $labels.instance }} is off by {{ $value | humanizeDuration }}; at 2 s or more, the node cannot be the leader.
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#clock-off'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#clock-off'
 
       - alert: SmppbridgeClockWrong
         expr: smppbridge_cluster_clock_wrong == 1
@@ -89,14 +89,14 @@ groups:
         labels: {severity: warn}
         annotations:
           summary: The clock of {{ or $labels.node $labels.instance }} or the time in its state is wrong; see /readyz for details.
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#clock-wrong'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#clock-wrong'
 
       - alert: SmppbridgeStatesDiffer
         expr: max(smppbridge_cluster_diverged_members) > 0 or sum(increase(smppbridge_cluster_undecided_total[1h])) > 0
         labels: {severity: page}
         annotations:
           summary: Nodes that applied the same Raft log have diverged.
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#states-differ'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#states-differ'
 
       - alert: SmppbridgeVersionsMixed
         expr: max(smppbridge_cluster_version_supported) > min(smppbridge_cluster_version)
@@ -104,7 +104,7 @@ groups:
         labels: {severity: warn}
         annotations:
           summary: Nodes run different versions, or an upgraded node is not responding.
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#versions-mixed'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#versions-mixed'
 
       - alert: SmppbridgeClusterCertificateExpires
         expr: >-
@@ -113,7 +113,7 @@ groups:
         labels: {severity: page}
         annotations:
           summary: The cluster certificate of {{ or $labels.node $labels.instance }}, or its CA, {{ if gt $value 0.0 }}expires in {{ $value | humanizeDuration }}{{ else }}has expired{{ end }}.
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#cluster-certificate-expires'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#cluster-certificate-expires'
 
       - alert: SmppbridgePolicyFileBlocked
         expr: smppbridge_policy_file_blocked == 1
@@ -121,14 +121,14 @@ groups:
         labels: {severity: warn}
         annotations:
           summary: Node {{ or $labels.node $labels.instance }} cannot apply its watched policy file.
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#policy-file-blocked'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#policy-file-blocked'
 
       - alert: SmppbridgePolicyTrialUndone
         expr: max(smppbridge_policy_trial_undone) == 1
         labels: {severity: warn}
         annotations:
           summary: A policy change failed its canary rollout and was rolled back.
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#policy-trial-undone'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#policy-trial-undone'
 
       - alert: SmppbridgeNodeDrained
         expr: smppbridge_drained == 1
@@ -136,7 +136,7 @@ groups:
         labels: {severity: warn}
         annotations:
           summary: Node {{ or $labels.node $labels.instance }} is drained and serves no clients.
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#node-drained'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#node-drained'
 
       - alert: SmppbridgeNodeBehind
         expr: >-
@@ -146,7 +146,7 @@ groups:
         labels: {severity: warn, follows: node disk}
         annotations:
           summary: Node {{ or $labels.node $labels.instance }}{{ $labels.member }} is {{ $value | printf "%.0f" }} Raft log entries behind.
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#node-behind'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#node-behind'
 
       - alert: SmppbridgeProposalsUnknown
         expr: sum(increase(smppbridge_cluster_proposals_total{result="unknown"}[5m])) > 0
@@ -154,7 +154,7 @@ groups:
         labels: {severity: warn, follows: disk cluster}
         annotations:
           summary: '{{ $value | printf "%.0f" }} Raft writes timed out and were retried.'
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#proposals-unknown'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#proposals-unknown'
 
       - alert: SmppbridgeApplySlow
         expr: rate(smppbridge_store_apply_seconds_sum[5m]) / rate(smppbridge_store_apply_seconds_count[5m]) > 0.1
@@ -162,7 +162,7 @@ groups:
         labels: {severity: warn}
         annotations:
           summary: A state file transaction takes {{ $value | humanizeDuration }} on {{ or $labels.node $labels.instance }}.
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#state-file-slow'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#state-file-slow'
 
       - alert: SmppbridgeDiskSlow
         expr: smppbridge_cluster_sync_seconds > 0.1
@@ -170,14 +170,14 @@ groups:
         labels: {severity: warn}
         annotations:
           summary: An fsync takes {{ $value | humanizeDuration }} on {{ or $labels.node $labels.instance }}.
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#disk-slow'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#disk-slow'
 
       - alert: SmppbridgeLeaderTooSlow
         expr: increase(smppbridge_bridge_late_rounds_total[5m]) > 1
         labels: {severity: page}
         annotations:
           summary: '{{ or $labels.node $labels.instance }} accepts messages, but its commits are too slow for sending.'
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#leader-too-slow'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#leader-too-slow'
 
       - alert: SmppbridgeStateFileLarge
         expr: smppbridge_store_file_bytes > 32 * 1024 * 1024 * 1024
@@ -185,7 +185,7 @@ groups:
         labels: {severity: warn}
         annotations:
           summary: The state file of {{ or $labels.node $labels.instance }} has grown to {{ $value | humanize1024 }}B.
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#state-file-large'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#state-file-large'
 
       - alert: SmppbridgeDiskNearlyFull
         # A node that cannot write its log stops.
@@ -194,7 +194,7 @@ groups:
         labels: {severity: page, follows: disk}
         annotations:
           summary: The disk of {{ or $labels.node $labels.instance }} has {{ $value | humanize1024 }}B left.
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#disk-nearly-full'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#disk-nearly-full'
 
       - alert: SmppbridgeDiskFull
         # A full disk stops the node, so the rule uses the last scraped value.
@@ -203,7 +203,7 @@ groups:
         labels: {severity: page, cause: disk}
         annotations:
           summary: The disk of {{ or $labels.node $labels.instance }} is full. The node refuses messages or has stopped.
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#disk-full'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#disk-full'
 
       - alert: SmppbridgeLogBroken
         expr: smppbridge_log_broken == 1
@@ -211,7 +211,7 @@ groups:
         labels: {severity: warn, follows: disk}
         annotations:
           summary: Node {{ or $labels.node $labels.instance }} cannot write its log.
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#log-broken'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#log-broken'
 
       - alert: SmppbridgeNotifyFails
         expr: smppbridge_notify_failing == 1
@@ -219,7 +219,7 @@ groups:
         labels: {severity: warn}
         annotations:
           summary: Node {{ or $labels.node $labels.instance }} cannot send notifications to the chat group.
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#notify-fails'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#notify-fails'
 
       - alert: SmppbridgeLogDiskNearlyFull
         expr: smppbridge_messagelog_disk_free_bytes < 256 * 1024 * 1024
@@ -227,7 +227,7 @@ groups:
         labels: {severity: warn, follows: disk}
         annotations:
           summary: The disk for the message log of {{ or $labels.node $labels.instance }} has {{ $value | humanize1024 }}B left.
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#log-disk-nearly-full'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#log-disk-nearly-full'
 
       - alert: SmppbridgeMessageLogDrops
         expr: sum by (instance, node) (rate(smppbridge_messagelog_dropped_total[5m])) > 0
@@ -235,7 +235,7 @@ groups:
         labels: {severity: warn, follows: disk}
         annotations:
           summary: Node {{ or $labels.node $labels.instance }} is dropping message log lines.
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#message-log-drops'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#message-log-drops'
 
   - name: smppbridge-accept
     rules:
@@ -246,7 +246,7 @@ groups:
         labels: {severity: page, follows: cluster}
         annotations:
           summary: The p99 latency of submit_sm is {{ $value | humanizeDuration }}.
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#accepting-is-slow'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#accepting-is-slow'
 
       - alert: SmppbridgeSubmitsRefused
         expr: >-
@@ -260,14 +260,14 @@ groups:
         labels: {severity: page, follows: api disk cluster}
         annotations:
           summary: Many submit_sm requests are refused because the bridge is at capacity or cannot commit.
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#submits-refused'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#submits-refused'
 
       - alert: SmppbridgeSubmitsUnsettled
         expr: sum(increase(smppbridge_bridge_unsettled_total[15m])) > 0
         labels: {severity: warn}
         annotations:
           summary: '{{ $value | printf "%.0f" }} submit_sm requests got no response; their ESMEs may resubmit them.'
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#submits-unsettled'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#submits-unsettled'
 
       - alert: SmppbridgeTextsUnmatched
         expr: >-
@@ -277,7 +277,7 @@ groups:
         labels: {severity: warn}
         annotations:
           summary: '{{ $value | humanizePercentage }} of submits from {{ $labels.account }} match no template, or have invalid variable values.'
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#texts-unmatched'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#texts-unmatched'
 
       # The time of an account's last failure, for a day or until a success. It outlasts a node's restart.
       - record: smppbridge:open_failure
@@ -310,7 +310,7 @@ groups:
         labels: {severity: page, follows: template}
         annotations:
           summary: Many messages from {{ $labels.account }} are being refused.
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#account-refused'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#account-refused'
 
       - alert: SmppbridgeTextsKept
         # The second term names lost texts for a day, also after a node's restart.
@@ -324,7 +324,7 @@ groups:
           summary: >-
             {{ $labels.account }} has kept (unmatched) messages that have not been sent.
             {{ if $labels.texts }}At least {{ $value | printf "%.0f" }} have expired.{{ else }}The first expires at {{ $value | humanizeTimestamp }}.{{ end }}
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#texts-kept'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#texts-kept'
 
       - alert: SmppbridgeTextsUnsent
         # Texts whose copies have failed raise only SmppbridgeTextsKept.
@@ -339,7 +339,7 @@ groups:
           summary: >-
             {{ $value | printf "%.0f" }} kept messages from {{ $labels.account }}
             {{ if $labels.texts }}have expired unsent.{{ else }}are still waiting to be resent.{{ end }}
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#texts-unsent'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#texts-unsent'
 
       - alert: SmppbridgeLoginsFail
         expr: >-
@@ -351,7 +351,7 @@ groups:
         labels: {severity: page}
         annotations:
           summary: The client of {{ $labels.account }} cannot authenticate, or a third party knows its system_id.
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#logins-fail'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#logins-fail'
 
       - alert: SmppbridgeAccountThrottled
         expr: >-
@@ -361,7 +361,7 @@ groups:
         labels: {severity: warn}
         annotations:
           summary: Account {{ $labels.account }} submits more than twice what its limits allow.
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#account-throttled'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#account-throttled'
 
       - alert: SmppbridgeBindsRefused
         expr: >-
@@ -372,14 +372,14 @@ groups:
         labels: {severity: warn}
         annotations:
           summary: Many binds are refused ({{ or $labels.reason $labels.account }}).
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#binds-refused'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#binds-refused'
 
       - alert: SmppbridgeUnknownAccount
         expr: sum(increase(smppbridge_bridge_unknown_logins_total[15m])) > 0
         labels: {severity: warn}
         annotations:
           summary: An address that has logged in before now uses an unknown system_id.
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#unknown-account'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#unknown-account'
 
       - alert: SmppbridgePasswordGuessing
         expr: max(smppbridge_bridge_lockouts{by="account"}) > 0
@@ -387,7 +387,7 @@ groups:
         labels: {severity: warn}
         annotations:
           summary: The password of an account is being guessed from many addresses.
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#password-guessing'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#password-guessing'
 
       - alert: SmppbridgeSessionsReplaced
         expr: sum(increase(smppbridge_bridge_sessions_replaced_total[15m])) > 20
@@ -395,7 +395,7 @@ groups:
         labels: {severity: warn}
         annotations:
           summary: Sessions are dropping and being replaced by new binds.
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#sessions-replaced'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#sessions-replaced'
 
       - alert: SmppbridgeAnswersLate
         expr: sum(rate(smppbridge_bridge_acks_total{result="timed_out"}[5m])) / sum(rate(smppbridge_bridge_acks_total[5m])) > 0.2
@@ -403,7 +403,7 @@ groups:
         labels: {severity: warn, follows: api}
         annotations:
           summary: Submits time out while they wait for the API.
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#answers-are-late'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#answers-are-late'
 
       - alert: SmppbridgeCertificateExpires
         expr: >-
@@ -412,14 +412,14 @@ groups:
         labels: {severity: page}
         annotations:
           summary: The SMPP TLS certificate on {{ or $labels.node $labels.instance }} {{ if gt $value 0.0 }}expires in {{ $value | humanizeDuration }}{{ else }}has expired{{ end }}.
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#certificate-expires'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#certificate-expires'
 
       - alert: SmppbridgeAdminOpen
         expr: smppbridge_admin_open == 1
         labels: {severity: warn}
         annotations:
           summary: There are no users, so other hosts can administer node {{ or $labels.node $labels.instance }} without a login.
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#admin-open'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#admin-open'
 
       - alert: SmppbridgeAdminTokenExpires
         expr: min(smppbridge_admin_token_expiry_timestamp_seconds) - time() < 14 * 86400
@@ -427,7 +427,7 @@ groups:
         labels: {severity: warn}
         annotations:
           summary: A script's token for the admin listener expires within two weeks.
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#token-expires'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#token-expires'
 
       - alert: SmppbridgeAdminCertificateExpires
         expr: >-
@@ -436,7 +436,7 @@ groups:
         labels: {severity: page}
         annotations:
           summary: The certificate of the admin listener on {{ or $labels.node $labels.instance }} {{ if gt $value 0.0 }}expires in {{ $value | humanizeDuration }}{{ else }}has expired{{ end }}.
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#certificate-expires'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#certificate-expires'
 
       - alert: SmppbridgeHTTPCertificateExpires
         expr: >-
@@ -445,7 +445,7 @@ groups:
         labels: {severity: page}
         annotations:
           summary: The certificate of the HTTP API on {{ or $labels.node $labels.instance }} {{ if gt $value 0.0 }}expires in {{ $value | humanizeDuration }}{{ else }}has expired{{ end }}.
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#certificate-expires'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#certificate-expires'
 
       - alert: SmppbridgeConnectionsRefused
         expr: sum by (reason) (rate(smppbridge_smpp_refused_connections_total[5m])) > 0.1
@@ -453,7 +453,7 @@ groups:
         labels: {severity: warn}
         annotations:
           summary: Connections are being closed because a connection limit is reached ({{ $labels.reason }}).
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#connections-refused'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#connections-refused'
 
       - alert: SmppbridgeSessionsCut
         expr: sum by (reason) (rate(smppbridge_smpp_session_ends_total{reason=~"slow_reader|enquire_link_timeout|protocol_error|buffer_limit"}[10m])) > 0.1
@@ -461,7 +461,7 @@ groups:
         labels: {severity: warn}
         annotations:
           summary: The node is closing sessions ({{ $labels.reason }}).
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#sessions-cut'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#sessions-cut'
 
       - alert: SmppbridgeHTTPConnectionsDropped
         expr: rate(smppbridge_api_connections_dropped_total[5m]) > 0.1
@@ -469,7 +469,7 @@ groups:
         labels: {severity: warn}
         annotations:
           summary: The HTTP API of {{ or $labels.node $labels.instance }} is at its connection limit.
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#http-connections-dropped'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#http-connections-dropped'
 
       - alert: SmppbridgeHTTPAccessRefused
         expr: sum by (reason) (rate(smppbridge_api_access_refused_total[5m])) > 0.1
@@ -477,7 +477,7 @@ groups:
         labels: {severity: warn}
         annotations:
           summary: The HTTP API denies access to many requests ({{ $labels.reason }}).
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#http-access-refused'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#http-access-refused'
 
       - alert: SmppbridgeHTTPSlow
         expr: histogram_quantile(0.99, sum by (le) (rate(smppbridge_api_request_seconds_bucket[5m]))) > 2.5
@@ -485,7 +485,7 @@ groups:
         labels: {severity: warn, follows: cluster}
         annotations:
           summary: The p99 latency of the HTTP API is {{ $value | humanizeDuration }}.
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#http-slow'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#http-slow'
 
       - alert: SmppbridgeHTTPErrors
         expr: sum(rate(smppbridge_api_requests_total{code=~"5.."}[5m])) / sum(rate(smppbridge_api_requests_total[5m])) > 0.01
@@ -493,7 +493,7 @@ groups:
         labels: {severity: page, follows: disk cluster}
         annotations:
           summary: '{{ $value | humanizePercentage }} of the requests to the HTTP API get a 5xx status.'
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#http-errors'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#http-errors'
 
   - name: smppbridge-send
     rules:
@@ -504,7 +504,7 @@ groups:
         labels: {severity: page, follows: api account template cluster}
         annotations:
           summary: The oldest message that is due has been queued for {{ $value | humanizeDuration }}.
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#messages-wait'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#messages-wait'
 
       - alert: SmppbridgeMessagesFail
         # The nodes count each result at the time of its call. The metric's help text explains the kinds.
@@ -523,7 +523,7 @@ groups:
         labels: {severity: page, follows: api}
         annotations:
           summary: Many messages from {{ $labels.account }} are failing.
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#messages-fail'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#messages-fail'
 
       - alert: SmppbridgeResultsUnknown
         expr: >-
@@ -533,7 +533,7 @@ groups:
         labels: {severity: warn, follows: api}
         annotations:
           summary: '{{ $value | humanizePercentage }} of messages from {{ $labels.account }} have the final state UNKNOWN.'
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#results-unknown'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#results-unknown'
 
       - alert: SmppbridgeApiSlow
         # On a quiet route, one call decides the percentile, so ten must be slow. Prometheus 3 writes le as 1.0.
@@ -548,7 +548,7 @@ groups:
         labels: {severity: warn, follows: api}
         annotations:
           summary: The p95 latency of API calls through {{ $labels.route }} is {{ $value | humanizeDuration }}.
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#api-slow'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#api-slow'
 
       # Faults of the provider account: arrears, keys, permission. They do not go away by themselves.
       - record: smppbridge:account_refusals
@@ -573,7 +573,7 @@ groups:
         labels: {severity: page, cause: api, follows: account}
         annotations:
           summary: The SMS API of route {{ $labels.route }} is unreachable or fails most calls.
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#route-fails'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#route-fails'
 
       - alert: SmppbridgeRouteStopped
         # One refused message does not count if the route sends the others.
@@ -590,7 +590,7 @@ groups:
         labels: {severity: page, cause: account}
         annotations:
           summary: 'The provider rejects the account of route {{ $labels.route }}: {{ $labels.code }}.'
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#route-stopped'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#route-stopped'
 
       - alert: SmppbridgeApiThrottles
         expr: >-
@@ -600,7 +600,7 @@ groups:
         labels: {severity: warn}
         annotations:
           summary: '{{ $value | humanizePercentage }} of the calls through {{ $labels.route }} are throttled; its qps is set too high.'
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#api-throttles'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#api-throttles'
 
       - alert: SmppbridgeCallsRejected
         expr: >-
@@ -610,7 +610,7 @@ groups:
         labels: {severity: warn, follows: template}
         annotations:
           summary: '{{ $value | humanizePercentage }} of the calls through {{ $labels.route }} are rejected permanently.'
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#calls-rejected'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#calls-rejected'
 
       - alert: SmppbridgeUncertainMessages
         expr: max(smppbridge_bridge_uncertain_messages) > 100
@@ -618,14 +618,14 @@ groups:
         labels: {severity: warn, follows: api}
         annotations:
           summary: The API calls of {{ $value | printf "%.0f" }} messages have an unknown outcome.
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#uncertain-messages'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#uncertain-messages'
 
       - alert: SmppbridgeOutIdsMissing
         expr: sum(increase(smppbridge_bridge_out_id_missing_total[1h])) > 0
         labels: {severity: warn}
         annotations:
           summary: Alibaba Cloud lists messages without their OutIds, so uncertain messages get the final state UNKNOWN.
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#out-ids-missing'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#out-ids-missing'
 
   - name: smppbridge-report
     rules:
@@ -639,7 +639,7 @@ groups:
         labels: {severity: page, follows: api cluster}
         annotations:
           summary: Messages are being sent, but no delivery reports are arriving.
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#no-reports'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#no-reports'
 
       - alert: SmppbridgeReportsMissing
         expr: >-
@@ -649,7 +649,7 @@ groups:
         labels: {severity: warn, follows: api cluster}
         annotations:
           summary: '{{ $value | humanizePercentage }} of recipients messaged 15 to 45 minutes ago have no delivery report.'
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#no-reports'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#no-reports'
 
       - alert: SmppbridgeCallbackSlow
         expr: histogram_quantile(0.99, sum by (instance, node, le) (rate(smppbridge_aliyun_callback_seconds_bucket[5m]))) > 0.5
@@ -657,7 +657,7 @@ groups:
         labels: {severity: warn}
         annotations:
           summary: '{{ or $labels.node $labels.instance }} takes more than 500 ms to respond to report callbacks. Alibaba Cloud times out after 700 ms.'
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#callback-slow'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#callback-slow'
 
       - alert: SmppbridgePushesNotCommitted
         expr: smppbridge_spool_pushes > 0
@@ -665,7 +665,7 @@ groups:
         labels: {severity: warn, follows: disk cluster}
         annotations:
           summary: '{{ $value | printf "%.0f" }} report callbacks are spooled on the disk of {{ or $labels.node $labels.instance }}.'
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#pushes-not-committed'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#pushes-not-committed'
 
       - alert: SmppbridgeReportsUnmatched
         expr: max(smppbridge_bridge_unmatched_reports) >= 20
@@ -673,14 +673,14 @@ groups:
         labels: {severity: warn}
         annotations:
           summary: '{{ $value | printf "%.0f" }} delivery reports match no message. Another application may be missing them.'
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#reports-unmatched'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#reports-unmatched'
 
       - alert: SmppbridgeCallbackRefused
         expr: sum(increase(smppbridge_aliyun_reports_total{result=~"forbidden|malformed"}[15m])) > 0
         labels: {severity: warn}
         annotations:
           summary: '{{ $value | printf "%.0f" }} requests to the callback listener did not come from Alibaba Cloud, or Alibaba Cloud has the wrong secret.'
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#callback-refused'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#callback-refused'
 
       - alert: SmppbridgeReceiptsWait
         expr: max(smppbridge_bridge_outbox_oldest_seconds) > 6 * 3600
@@ -688,7 +688,7 @@ groups:
         labels: {severity: warn}
         annotations:
           summary: A delivery receipt has been queued for its ESME for {{ $value | humanizeDuration }}.
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#receipts-wait'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#receipts-wait'
 
       - alert: SmppbridgeWebhookEventsWait
         expr: min by (account) (smppbridge_webhook_oldest_seconds) > 600
@@ -696,7 +696,7 @@ groups:
         labels: {severity: warn, follows: cluster}
         annotations:
           summary: A webhook event for {{ $labels.account }} has been queued for {{ $value | humanizeDuration }}.
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#webhook-events-wait'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#webhook-events-wait'
 
       - alert: SmppbridgeWebhookKeyMissing
         expr: max by (account) (smppbridge_webhook_key_missing) > 0
@@ -704,7 +704,7 @@ groups:
         labels: {severity: warn}
         annotations:
           summary: Webhook events for {{ $labels.account }} are queued, because the account has no signing key.
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#webhook-key-missing'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#webhook-key-missing'
 
       - alert: SmppbridgeReceiptsRefused
         expr: sum(rate(smppbridge_bridge_receipts_total{result=~"refused|expired"}[15m])) / sum(rate(smppbridge_bridge_receipts_total[15m])) > 0.05
@@ -712,7 +712,7 @@ groups:
         labels: {severity: warn}
         annotations:
           summary: '{{ $value | humanizePercentage }} of delivery receipts never reach their ESME.'
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#receipts-refused'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#receipts-refused'
 
       - alert: SmppbridgeReportsOnlyOnRequest
         # Polling alone is healthy. Reports are expected without it if a queue is being read, or if more
@@ -730,7 +730,7 @@ groups:
         labels: {severity: warn}
         annotations:
           summary: '{{ $value | humanizePercentage }} of delivery reports arrive only through polling.'
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#no-reports'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#no-reports'
 
       - alert: SmppbridgeQueueFails
         expr: >-
@@ -741,7 +741,7 @@ groups:
         labels: {severity: page, follows: api}
         annotations:
           summary: The message queue {{ $labels.queue }} cannot be read.
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#queue-fails'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#queue-fails'
 
       - alert: SmppbridgeReconcileDiffers
         expr: >-
@@ -750,7 +750,7 @@ groups:
         labels: {severity: warn}
         annotations:
           summary: Yesterday's segment count at the provider account {{ $labels.account }} differs from the bridge's by {{ $value | printf "%.0f" }}.
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#counts-differ'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#counts-differ'
 
       - alert: SmppbridgeIncomingLost
         expr: >-
@@ -759,7 +759,7 @@ groups:
         labels: {severity: warn}
         annotations:
           summary: '{{ $value | printf "%.0f" }} incoming (MO) messages matched no account, or their ESME did not accept them.'
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#incoming-messages'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#incoming-messages'
 
   - name: smppbridge-brake
     rules:
@@ -770,14 +770,14 @@ groups:
         labels: {severity: warn}
         annotations:
           summary: Messages are queued because an account, a template, a route or all sending has been paused for an hour.
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#braked'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#braked'
 
       - alert: SmppbridgeNumbersAmbiguous
         expr: max by (account) (smppbridge_bridge_ton_ambiguous) > 0
         labels: {severity: page}
         annotations:
           summary: Numbers that {{ $labels.account }} submits with TON 1 may be Chinese or North American. Set ton_1 on the account.
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#numbers-ambiguous'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#numbers-ambiguous'
 
       - alert: SmppbridgePumping
         expr: max by (account, prefix) (smppbridge_pumping_suspected) > 0
@@ -785,28 +785,28 @@ groups:
         labels: {severity: page}
         annotations:
           summary: 'Traffic of {{ $labels.account }} to {{ $labels.prefix }} looks like SMS pumping. If it is paused by mistake, get its NAME from smppctl pauses, and run: smppctl resume prefix NAME'
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#pumping'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#pumping'
 
       - alert: SmppbridgeCapReached
         expr: sum by (cap) (increase(smppbridge_bridge_caps_refused_total[5m])) > 0
         labels: {severity: page}
         annotations:
           summary: '{{ $value | printf "%.0f" }} messages were refused by the volume cap {{ $labels.cap }}.'
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#cap-reached'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#cap-reached'
 
       - alert: SmppbridgeBudgetNearlySpent
         expr: max by (account) (smppbridge_bridge_budget_warning) > 0
         labels: {severity: warn}
         annotations:
           summary: '{{ $labels.account }} has nearly spent its daily or monthly budget.'
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#budget-nearly-spent'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#budget-nearly-spent'
 
       - alert: SmppbridgeBudgetSpent
         expr: max by (account) (smppbridge_bridge_budget_used_ratio) >= 1
         labels: {severity: page}
         annotations:
           summary: '{{ $labels.account }} has spent {{ $value | humanizePercentage }} of its daily or monthly budget.'
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#budget-spent'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#budget-spent'
 
       - alert: SmppbridgeTemplateDeliversLess
         expr: 100 * max by (template) (smppbridge_journal_template_delivered_drop_ratio) > 15
@@ -814,7 +814,7 @@ groups:
         labels: {severity: page, follows: template}
         annotations:
           summary: The delivery rate of {{ $labels.template }} is {{ $value | printf "%.0f" }} percentage points below that of the last seven days.
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#template-delivers-less'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#template-delivers-less'
 
       - alert: SmppbridgeTemplateBlocked
         # The refusals end when the catalog sync notices the block. The second term then keeps the alert firing,
@@ -840,7 +840,7 @@ groups:
           summary: >-
             {{ if $labels.origin }}Accepted messages fail, because the policy lacks the template {{ $labels.template }} or a route for them.
             {{- else }}Alibaba Cloud rejects the template {{ $labels.template }} or its signature.{{ end }}
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#template-blocked'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#template-blocked'
 
       - alert: SmppbridgeTemplateWithdrawn
         expr: max by (kind) (smppbridge_bridge_catalog_unsendable) > 0
@@ -848,14 +848,14 @@ groups:
         labels: {severity: page, follows: template}
         annotations:
           summary: '{{ $value | printf "%.0f" }} {{ $labels.kind }}(s) in the policy cannot be used: they are not approved in any provider account. See smppctl template list.'
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#template-withdrawn'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#template-withdrawn'
 
       - alert: SmppbridgeTemplateVariablesDiffer
         expr: max by (account) (smppbridge_bridge_catalog_variable_mismatches) > 0
         labels: {severity: page}
         annotations:
           summary: '{{ $value | printf "%.0f" }} templates have different variables in the provider account {{ $labels.account }} than in the policy.'
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#template-variables-differ'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#template-variables-differ'
 
       - alert: SmppbridgeSignatureUnregistered
         expr: >-
@@ -866,7 +866,7 @@ groups:
           summary: >-
             {{ if $labels.carrier }}A signature of the Alibaba Cloud account {{ $labels.account }} is not registered with the carrier {{ $labels.carrier }}.
             {{- else }}In the last 24 hours, messages failed with err 111, which usually means that a carrier had not registered their signature.{{ end }}
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#signature-unregistered'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#signature-unregistered'
 
       - alert: SmppbridgeUpstreamUnbound
         expr: max by (route) (smppbridge_upstream_bound) == 0
@@ -874,7 +874,7 @@ groups:
         labels: {severity: page, cause: api, follows: cluster}
         annotations:
           summary: No node is bound to the upstream SMSC of {{ $labels.route }}.
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#upstream-unbound'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#upstream-unbound'
 
   - name: smppbridge-journal
     rules:
@@ -884,7 +884,7 @@ groups:
         labels: {severity: warn}
         annotations:
           summary: The journal of {{ or $labels.node $labels.instance }} has a new gap, or a gap that another node does not have.
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#journal-gap'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#journal-gap'
 
       - alert: SmppbridgeJournalDamaged
         expr: smppbridge_journal_damaged_files > 0
@@ -892,7 +892,7 @@ groups:
         labels: {severity: warn}
         annotations:
           summary: '{{ or $labels.node $labels.instance }} has a damaged journal day that no member could repair.'
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#journal-damaged'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#journal-damaged'
 
       - alert: SmppbridgeJournalsDiffer
         expr: smppbridge_journal_differing_files > 0
@@ -900,7 +900,7 @@ groups:
         labels: {severity: warn}
         annotations:
           summary: The journal of {{ or $labels.node $labels.instance }} differs from another member's in the counts of {{ $value | printf "%.0f" }} days.
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#journals-differ'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#journals-differ'
 
       - alert: SmppbridgeJournalImportStuck
         expr: smppbridge_journal_unwritable_files > 0 or increase(smppbridge_journal_import_errors_total[5m]) > 0 or min_over_time(smppbridge_journal_backlog_bytes[1h]) > 10 * 1024 * 1024 * 1024
@@ -908,7 +908,7 @@ groups:
         labels: {severity: warn, follows: disk}
         annotations:
           summary: '{{ or $labels.node $labels.instance }} cannot import steps into its journal.'
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#journal-import-stuck'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#journal-import-stuck'
 
       - alert: SmppbridgeErasurePending
         expr: smppbridge_journal_erasure_pending > 0
@@ -916,7 +916,7 @@ groups:
         labels: {severity: warn, follows: disk}
         annotations:
           summary: Node {{ or $labels.node $labels.instance }} cannot erase a forgotten phone number.
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#erasure-pending'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#erasure-pending'
 
       - alert: SmppbridgeJournalOutgrowsDisk
         expr: smppbridge_journal_disk_shortfall_bytes > 0
@@ -924,4 +924,4 @@ groups:
         labels: {severity: warn, follows: disk}
         annotations:
           summary: The journal of {{ or $labels.node $labels.instance }} will need {{ $value | humanize1024 }}B more than the disk has.
-          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#journal-outgrows-disk'
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#journal-outgrows-disk'

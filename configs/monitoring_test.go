@@ -66,7 +66,7 @@ func TestAlerts(t *testing.T) {
 	}
 }
 
-const runbookLink = `{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#`
+const runbookLink = `{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#`
 
 // checkCauses checks the alert's labels "cause" and "follows". While an alert with cause=X
 // fires, Alertmanager should suppress the alerts that list X in their "follows" label. So

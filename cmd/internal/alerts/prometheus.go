@@ -35,6 +35,10 @@ var manualURL = &Recording{
 	Expr: `label_replace(topk(1, smppbridge_cluster_disk_free_bytes or on () up{job="smppbridge"}), "url", "http://$1/manual", "instance", "(.*)")`,
 }
 
+// runbookPrefix expands to the newest series of manualURL. The previous one stays visible for five minutes
+// if Prometheus does not mark it as stale, as after its restart.
+const runbookPrefix = `{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}`
+
 // RuleFile returns the text of configs/alerts.yml.
 func RuleFile() string {
 	var f ruleFile
@@ -84,7 +88,7 @@ func (f *ruleFile) alert(a *Alert) {
 	f.line(8, "labels: {"+labels+"}")
 	f.line(8, "annotations:")
 	f.text(10, "summary", r.Summary)
-	f.text(10, "runbook", `{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}`+a.Runbook())
+	f.text(10, "runbook", runbookPrefix+a.Runbook())
 	f.WriteString("\n")
 }
 

@@ -386,3 +386,16 @@ tests:
       - expr: count by (account) (ALERTS{alertname="SmppbridgeAccountRefused",alertstate="firing"})
         eval_time: 4m
         exp_samples: [{labels: '{account="a"}', value: 1}, {labels: '{account="b"}', value: 1}]
+  - name: a runbook link has only the newest URL, although the previous one was never marked as stale
+    interval: 1m
+    input_series:
+      - {series: 'smppbridge:manual{instance="a",url="http://a/manual"}', values: 9e10}
+      - {series: 'smppbridge_cluster_disk_free_bytes{instance="b"}', values: 8e10x3}
+    alert_rule_test:
+      - alertname: SmppbridgeNoLeader
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: {severity: page, cause: cluster}
+            exp_annotations:
+              summary: The cluster has no leader; no message is accepted or sent.
+              runbook: http://b/manual/configs/RUNBOOK.md#no-leader
