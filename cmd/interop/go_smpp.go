@@ -25,6 +25,7 @@ type submitter interface {
 	smpp.ClientConn
 	Submit(*smpp.ShortMessage) (*smpp.ShortMessage, error)
 	SubmitLongMsg(*smpp.ShortMessage) ([]smpp.ShortMessage, error)
+	QuerySM(source, id string, ton, npi uint8) (*smpp.QueryResp, error)
 }
 
 func playGoSMPP(ctx context.Context, j job, emit func(event)) error {
@@ -45,7 +46,21 @@ func playGoSMPP(ctx context.Context, j job, emit func(event)) error {
 			return fmt.Errorf("%s: %w", m.Name, err)
 		}
 	}
-	return f.events.receipts(ctx)
+	if err := f.events.receipts(ctx); err != nil {
+		return err
+	}
+	return f.awaitAcknowledgements(tx)
+}
+
+// awaitAcknowledgements keeps the unbind from overtaking the last deliver_sm_resp. A Transceiver
+// writes that response after its handler returns, and only then reads the next PDU. So one more
+// round trip is enough, whatever its status.
+func (f *fiorix) awaitAcknowledgements(tx submitter) error {
+	_, err := tx.QuerySM(f.job.Source, "0", 0, 0)
+	if _, answered := errors.AsType[pdu.Status](err); err != nil && !answered {
+		return fmt.Errorf("query_sm: %w", err)
+	}
+	return nil
 }
 
 // conns creates the connections that f.job needs. The second result is the connection for

@@ -15,6 +15,8 @@ import (
 	"syscall"
 	"text/template"
 	"time"
+
+	"smppbridge/cmd/internal/daemontest"
 )
 
 // A server is a running program that listens on a port.
@@ -106,7 +108,7 @@ func redact(err error) error {
 // freePorts finds free ports for programs that cannot listen on port 0.
 func freePorts(ports ...*int) error {
 	for _, p := range ports {
-		l, err := net.Listen("tcp", "127.0.0.1:0")
+		l, err := daemontest.ListenLow()
 		if err != nil {
 			return err
 		}
