@@ -1,6 +1,8 @@
 # .ci/run includes this file. It runs named stages, and ends with a table of their results and times.
 # A failed stage does not stop the others, so that one run shows all failures.
 
+set -o pipefail # Otherwise tee would hide the failure of a stage.
+
 names=()
 declare -A commands
 background_jobs=()   # each leads a process group
@@ -45,7 +47,7 @@ run() {
 		echo "=== stage $name starts at $(clock $start)"
 		echo "stopped $start" >"$results/$name.result"
 		result=ok
-		eval "${commands[$name]}" || result=FAILED
+		eval "${commands[$name]}" '2>&1 | tee "$results/$name.output"' || result=FAILED
 		echo "$result $start $SECONDS" >"$results/$name.result"
 		echo "=== stage $name: $result"
 	done
@@ -88,9 +90,22 @@ finish() {
 		kill -- "-$job" 2>/dev/null || true # It may have ended.
 	done
 	await_background
+	print_failures
 	if ! print_table && [ $status = 0 ]; then status=1; fi
 	rm -rf "$results"
 	exit $status
+}
+
+# print_failures repeats the first failure of each failed stage, because CI may keep only the end of a long log.
+print_failures() {
+	local name output
+	for name in "${names[@]}"; do
+		if grep -qs ^FAILED "$results/$name.result"; then
+			output=$results/$name.output
+			echo "=== stage $name failed with:"
+			grep -aE -m 1 -A 9 'FAIL|BROKEN|DATA RACE|^panic:' "$output" || tail -n 10 "$output"
+		fi
+	done
 }
 
 # print_table fails unless each stage has run and passed.

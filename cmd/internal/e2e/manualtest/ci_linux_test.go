@@ -23,6 +23,8 @@ main $3`
 	}{
 		{plan: "run a b", a: "true", table: "ok,ok", passes: true},
 		{plan: "run a b", a: "false", table: "FAILED,ok"},
+		{plan: "run a b", a: "seq 30; echo FAIL x >&2; seq 30; false", table: "FAILED,ok", says: "a failed with:\nFAIL x\n1\n"},
+		{plan: "in_background 19 a b", a: "seq 30; false", table: "FAILED,ok", says: "a failed with:\n21\n"},
 		{plan: "run a", a: "true", table: "ok,not run"},
 		{plan: "run a; stop_after_failure; run b", a: "true", table: "ok,ok", passes: true},
 		{plan: "run a; stop_after_failure; run b", a: "false", table: "FAILED,not run"},
