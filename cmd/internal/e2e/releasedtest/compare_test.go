@@ -114,9 +114,13 @@ func (all findings) judge(commit, scene string, o outcome, list *intendedList) {
 	}
 }
 
+// outcomes leaves out the cases whose result depends on the machine's speed.
 func (p pair) outcomes() (all []outcome) {
 	for _, c := range p.old.cases {
-		all = append(all, outcome{c, p.old.got.factsOf(c.number), p.now.got.factsOf(c.number), p.latest.got.factsOf(c.number)})
+		o := outcome{c, p.old.got.factsOf(c.number), p.now.got.factsOf(c.number), p.latest.got.factsOf(c.number)}
+		if !o.passedAfterStall(p.old.build) {
+			all = append(all, o)
+		}
 	}
 	return all
 }

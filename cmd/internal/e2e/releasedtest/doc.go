@@ -6,6 +6,7 @@
 //	behaviour_test.go                an old node and a new node treat the same scenes alike
 //	play_test.go, compare_test.go    how a scene is played, and how its results are judged
 //	intended_test.go                 the list of intended differences
+//	stalls_test.go                   the differences that a slow commit causes
 //
 // These files have the scenes:
 //
