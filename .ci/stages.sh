@@ -1,14 +1,12 @@
 # .ci/run includes this file. It runs named stages, and ends with a table of their results and times.
 # A failed stage does not stop the others, so that one run shows all failures.
 
-set -o pipefail # Otherwise tee would hide the failure of a stage.
-
 names=()
 declare -A commands
 background_jobs=()   # each leads a process group
 background_stages=() # whose output is not printed yet
 
-# stage NAME COMMAND... declares a stage.
+# stage NAME COMMAND... declares a stage. It must leave no process that holds its output open.
 stage() {
 	names+=("$1")
 	commands[$1]=$(printf '%q ' "${@:2}")
@@ -47,7 +45,7 @@ run() {
 		echo "=== stage $name starts at $(clock $start)"
 		echo "stopped $start" >"$results/$name.result"
 		result=ok
-		eval "${commands[$name]}" '2>&1 | tee "$results/$name.output"' || result=FAILED
+		eval "${commands[$name]}" '2>&1 | tee --ignore-interrupts "$results/$name.output"' || result=FAILED
 		echo "$result $start $SECONDS" >"$results/$name.result"
 		echo "=== stage $name: $result"
 	done
@@ -103,7 +101,7 @@ print_failures() {
 		if grep -qs ^FAILED "$results/$name.result"; then
 			output=$results/$name.output
 			echo "=== stage $name failed with:"
-			grep -aE -m 1 -A 9 'FAIL|BROKEN|DATA RACE|^panic:' "$output" || tail -n 10 "$output"
+			grep -aE -m 1 -A 9 '^(--- )?FAIL\b|BROKEN against|DATA RACE|^panic:' "$output" || tail -n 10 "$output"
 		fi
 	done
 }
