@@ -77,6 +77,9 @@ func compare(t *testing.T, commit string, pairs []pair, list *intendedList) (com
 	total := 0
 	for _, p := range pairs {
 		outcomes := p.outcomes()
+		if skipped := len(p.old.cases) - len(outcomes); skipped > 0 {
+			t.Logf("against %s: skipped %d cases of the scene %s that were sent above the rate", commit, skipped, p.scene.name)
+		}
 		total += len(outcomes)
 		for _, o := range outcomes {
 			found.judge(commit, p.scene.name, o, list)
