@@ -1,6 +1,8 @@
 # .ci/run includes this file. It runs named stages, and ends with a table of their results and times.
 # A failed stage does not stop the others, so that one run shows all failures.
 
+set -o pipefail # Otherwise copy_output would hide the failure of a stage.
+
 names=()
 declare -A commands
 background_jobs=()   # each leads a process group
@@ -45,11 +47,17 @@ run() {
 		echo "=== stage $name starts at $(clock $start)"
 		echo "stopped $start" >"$results/$name.result"
 		result=ok
-		eval "${commands[$name]}" '2>&1 | tee --ignore-interrupts "$results/$name.output"' || result=FAILED
+		eval "${commands[$name]}" '2>&1 | copy_output "$results/$name.output"' || result=FAILED
 		echo "$result $start $SECONDS" >"$results/$name.result"
 		echo "=== stage $name: $result"
 	done
 }
+
+# copy_output FILE outlives a signal, so that the stage can still write while it cleans up.
+copy_output() (
+	trap '' INT TERM
+	exec tee "$1"
+)
 
 stop_after_failure() {
 	if grep -q ^FAILED "$results"/*.result; then exit 1; fi
@@ -101,7 +109,7 @@ print_failures() {
 		if grep -qs ^FAILED "$results/$name.result"; then
 			output=$results/$name.output
 			echo "=== stage $name failed with:"
-			grep -aE -m 1 -A 9 '^(--- )?FAIL\b|BROKEN against|DATA RACE|^panic:' "$output" || tail -n 10 "$output"
+			grep -aE -m 1 -A 9 '^(--- )?FAIL\b|^[A-Z ]+ FAILED:|BROKEN against|DATA RACE|^panic:' "$output" || tail -n 10 "$output"
 		fi
 	done
 }

@@ -8,7 +8,7 @@ import (
 
 // CI must fail unless each stage has run and passed, and must always end with its table.
 func TestStagesOfCI(t *testing.T) {
-	const script = `set -euo pipefail
+	const script = `set -eu
 . .ci/stages.sh
 plan=$1
 all_stages() { eval "$plan"; }
@@ -29,6 +29,8 @@ main $3`
 		{plan: "run a b", a: "echo FAIL; seq 30; echo FAIL; false", table: "FAILED,ok", says: "\n9\n\nstage "},
 		{plan: "run a b", a: "echo DATA RACE; seq 30; false", table: "FAILED,ok", says: "with:\nDATA RACE"},
 		{plan: "run a b", a: "echo panic: x; seq 30; false", table: "FAILED,ok", says: "with:\npanic: x"},
+		{plan: "run a b", a: "echo --- FAIL: x; seq 30; false", table: "FAILED,ok", says: "with:\n--- FAIL: x"},
+		{plan: "run a b", a: "echo X FAILED: y; seq 30; false", table: "FAILED,ok", says: "with:\nX FAILED: y"},
 		{plan: "run a", a: "true", table: "ok,not run"},
 		{plan: "run a; stop_after_failure; run b", a: "true", table: "ok,ok", passes: true},
 		{plan: "run a; stop_after_failure; run b", a: "false", table: "FAILED,not run"},
