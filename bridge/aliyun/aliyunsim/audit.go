@@ -21,6 +21,10 @@ type Audit struct {
 	Sign     string `json:"sign,omitempty"`     // signature name
 	Status   Status `json:"status"`             // StatusGone deletes the entry
 	Reason   string `json:"reason,omitempty"`   // optional reason for StatusNotPass
+	// RejectWith makes an approved entry unavailable until the next Audit: the lists still show
+	// StatusPass, but every send gets this error code. Alibaba Cloud documents
+	// isv.SIGN_STATE_ILLEGAL and isv.SMS_SIGN_ILLEGAL for a signature, and no code for a template.
+	RejectWith string `json:"reject_with,omitempty"`
 }
 
 // An auditKey identifies either a template or a signature of an account.
@@ -34,6 +38,9 @@ func (s *Server) SetAudit(v Audit) error {
 	if !slices.Contains([]Status{StatusInit, StatusPass, StatusNotPass, StatusCancel, StatusGone}, v.Status) {
 		return errors.New("unknown audit state")
 	}
+	if v.RejectWith != "" && v.Status != StatusPass {
+		return errors.New("reject_with needs the status " + string(StatusPass))
+	}
 	return s.changeAccount(v.Account, func(a *account) error {
 		if _, ok := a.audits[v.key()]; !ok && v.Template != "*" && v.Sign != "*" {
 			return errNoEntry
@@ -42,6 +49,7 @@ func (s *Server) SetAudit(v Audit) error {
 			wildcard := v.Template == "*" && key.template != "" || v.Sign == "*" && key.sign != ""
 			if key == v.key() || wildcard && entry.Status == StatusInit {
 				entry.Status, entry.Reason = v.Status, v.Reason
+				entry.RejectWith = v.RejectWith
 				a.audits[key] = entry
 			}
 		}
@@ -68,6 +76,16 @@ func (a *account) status(key auditKey) Status {
 		return entry.Status.spelled()
 	}
 	return StatusGone
+}
+
+// unavailable returns the error for a send with an approved entry that cannot be used, or nil.
+// The caller holds mu.
+func (a *account) unavailable(key auditKey) *apiError {
+	code := a.audits[key].RejectWith
+	if code == "" {
+		return nil
+	}
+	return businessError(code, messageOf(code))
 }
 
 // listed reports whether a template or signature appears in list queries at the given time. The

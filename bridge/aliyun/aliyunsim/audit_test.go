@@ -2,7 +2,9 @@ package aliyunsim
 
 import (
 	"encoding/json"
+	"fmt"
 	"net/http"
+	"strings"
 	"testing"
 )
 
@@ -68,5 +70,43 @@ func TestAudit(t *testing.T) {
 		if s.SetAudit(bad) == nil {
 			t.Errorf("SetAudit accepted the invalid value %+v", bad)
 		}
+	}
+}
+
+// An unavailable template or signature is rejected, although the lists show it as approved.
+func TestUnavailableEntryStaysListedAsApproved(t *testing.T) {
+	for _, tt := range []struct{ kind, list, rejection string }{
+		{"template", "QuerySmsTemplateList", "isv.SMS_TEMPLATE_ILLEGAL"},
+		{"sign", "QuerySmsSignList", "isv.SIGN_STATE_ILLEGAL"},
+	} {
+		t.Run(tt.kind, func(t *testing.T) {
+			s := newServer(t, nil)
+			account := s.cfg.Accounts[0]
+			names := map[string]string{"template": account.Templates[0].Code, "sign": account.Signs[0].Name}
+			put := func(status Status, rejection string) int {
+				body := fmt.Sprintf(`{"account":%q,%q:%q,"status":%q,"reject_with":%q}`, account.Name, tt.kind, names[tt.kind], status, rejection)
+				return controlRequest(t, s, "PUT /sim/audit", body, nil)
+			}
+			send := func() string {
+				return do(t, s, sendSms(withParams(otp("13900000001"), "TemplateCode", names["template"], "SignName", names["sign"])).v3()).Code
+			}
+			if got := put(StatusCancel, tt.rejection); got != http.StatusBadRequest {
+				t.Errorf("reject_with without approval: status = %d, want 400", got)
+			}
+
+			put(StatusPass, tt.rejection)
+			if got := send(); got != tt.rejection {
+				t.Errorf("while unavailable: SendSms returned %s, want %s", got, tt.rejection)
+			}
+			first := do(t, s, testRequest{action: tt.list, query: withParams(nil, "PageSize", "1")}.v3()).body
+			if !strings.Contains(first, names[tt.kind]) || !strings.Contains(first, string(StatusPass)) {
+				t.Errorf("%s does not show %s as approved: %s", tt.list, names[tt.kind], first)
+			}
+
+			put(StatusPass, "")
+			if got := send(); got != codeOK {
+				t.Errorf("when available again: SendSms returned %s, want OK", got)
+			}
+		})
 	}
 }

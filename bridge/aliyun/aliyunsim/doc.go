@@ -52,6 +52,7 @@
 //   - the order of the gateway's checks;
 //   - HTTP status 404 for InvalidAction.NotFound, and 400 for InvalidTimeStamp.* and
 //     SignatureNonceUsed;
+//   - that the lists show an unavailable template or signature as approved (Audit.RejectWith);
 //   - that a report omits out_id if the call had no OutId;
 //   - the HTML pages and empty responses of load balancers.
 //
@@ -82,7 +83,7 @@
 //
 //	GET, PUT, DELETE /sim/faults         a JSON array of Fault, with the remaining counts
 //	GET, PUT, DELETE /sim/outages        a JSON array of Outage: endpoints that are down for a time or until DELETE
-//	PUT    /sim/audit                    an Audit: the new audit state of a template or signature
+//	PUT    /sim/audit                    an Audit: the new audit state of a template or signature, or its unavailability
 //	GET    /sim/applications             a JSON array of Application: the submitted templates and signatures
 //	PUT    /sim/carriers                 a Registration: the new state of a signature at the carriers
 //	GET    /sim/ledger?since=N&limit=M   {"entries":[…],"next":N}

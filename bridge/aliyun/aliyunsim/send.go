@@ -150,8 +150,14 @@ func (s *Server) check(a *account, m message) (checked, *apiError) {
 	if !a.status(auditKey{sign: m.sign}).approved() {
 		return out, unknownSign()
 	}
+	if bad := a.unavailable(auditKey{sign: m.sign}); bad != nil {
+		return out, bad
+	}
 	if !a.status(auditKey{template: m.template}).approved() {
 		return out, unknownTemplate()
+	}
+	if bad := a.unavailable(auditKey{template: m.template}); bad != nil {
+		return out, bad
 	}
 	out.sign, out.template = sign.Name, t
 	if a.carrierBlocks(sign.Name, p) {
