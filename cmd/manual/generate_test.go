@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path"
+	"reflect"
 	"regexp"
 	"slices"
 	"strings"
@@ -73,9 +74,9 @@ func generate(t *testing.T, list string, l *wording.Language) string {
 		return classTable()
 	case "node":
 		keys := readKeys(t, node)
-		return keyList(t, list, keys, keys) // A test of package configs compares this file with the defaults.
+		return keyList(t, list, keys, keys, nil) // A test of package configs compares this file with the defaults.
 	case "policy":
-		return keyList(t, list, readKeys(t, policy), policyDefaults(t))
+		return keyList(t, list, readKeys(t, policy), policyDefaults(t), policyVersions())
 	}
 	t.Fatalf("no generated text has the name %q", list)
 	return ""
@@ -233,9 +234,49 @@ func policyDefaults(t *testing.T) []yamlKey {
 	return readKeys(t, string(text))
 }
 
+// policyVersions returns the tag "since" of each policy key that has one.
+func policyVersions() map[string]string {
+	since := map[string]string{}
+	var walk func(t reflect.Type, prefix string)
+	walk = func(t reflect.Type, prefix string) {
+		switch t.Kind() {
+		case reflect.Pointer, reflect.Slice:
+			walk(t.Elem(), prefix)
+		case reflect.Map:
+			walk(t.Elem(), prefix+"NAME.")
+		case reflect.Struct:
+			for field := range t.Fields() {
+				name := prefix + field.Tag.Get("yaml")
+				if version := field.Tag.Get("since"); version != "" {
+					since[name] = version
+				}
+				if field.IsExported() {
+					walk(field.Type, name+".")
+				}
+			}
+		}
+	}
+	walk(reflect.TypeFor[configs.Policy](), "")
+	return since
+}
+
+func TestReferenceShowsEachClusterVersion(t *testing.T) {
+	sections := pages()["en/keys.md"]
+	versions := policyVersions()
+	if versions["accounts.receipt.id"] != "9" || versions["templates.vars.NAME.shorten"] != "8" {
+		t.Errorf("nested keys lack their versions in %v", versions)
+	}
+	for name, version := range versions {
+		i := slices.IndexFunc(sections, func(s section) bool { return s.anchor == "policy."+name })
+		if i < 0 || !strings.Contains(sections[i].markdown, "Needs cluster version "+version+".") {
+			t.Errorf("keys.md does not say that %s needs cluster version %s", name, version)
+		}
+	}
+}
+
 // keyList returns links to the top-level keys, and a section for each key, with an anchor such as
 // "policy.accounts.rate".
-func keyList(t *testing.T, file string, keys, defaults []yamlKey) string {
+func keyList(t *testing.T, file string, keys, defaults []yamlKey, since map[string]string) string {
 	var links []string
 	var sections strings.Builder
 	for _, k := range keys {
@@ -248,6 +289,9 @@ func keyList(t *testing.T, file string, keys, defaults []yamlKey) string {
 			links = append(links, fmt.Sprintf("[%s](#%s.%[1]s)", k.name, file))
 		}
 		fmt.Fprintf(&sections, "%s <a id=\"%s.%s\"></a>%[3]s\n\n%s", level, file, k.name, describe(t, k, defaults))
+		if version := since[k.name]; version != "" {
+			fmt.Fprintf(&sections, "Needs cluster version %s.\n\n", version)
+		}
 	}
 	return strings.Join(links, ",\n") + "\n\n" + sections.String()
 }
