@@ -8,7 +8,6 @@ import (
 	"io/fs"
 	"net/http"
 	"net/http/httptest"
-	"net/url"
 	"os"
 	"path"
 	"path/filepath"
@@ -238,88 +237,6 @@ func TestSupportPageHasEveryCause(t *testing.T) {
 	}
 }
 
-func TestSearch(t *testing.T) {
-	t.Parallel()
-	for _, c := range []struct{ language, query, want string }{
-		{"en", "Disk FULL", "en/runbook.md#disk-full"},
-		{"en", "SmppbridgeNoLeader", "en/runbook.md#no-leader"},
-		{"en", "daily_quota", "en/keys.md#policy.accounts.daily_quota"},
-		{"zh", "ｄａｉｌｙ＿ｑｕｏｔａ", "zh/keys.md#policy.accounts.daily_quota"},
-		{"zh", "状态报告", "zh/words.md"},
-		{"zh", "什么是签名模板", "zh/words.md"},
-		{"zh", "钉钉", "zh/monitoring.md#a-chat-group"},
-		{"zh", "乱码", "zh/smpp.md#alphabets"},
-		{"en", "err038每分钟", ""},
-		{"en", "038每分钟", "zh/support.md#errs-by-next-step"},
-		{"en", "<script>\xff", ""},
-		{"en", " ", ""},
-	} {
-		page := get(admin, admin.Root+c.language+"/search?q="+url.QueryEscape(c.query)).Body.String()
-		_, hits, _ := strings.Cut(page, `<div id="hits">`)
-		if c.want == "" && strings.Contains(hits, "<br>") || !strings.Contains(hits, `href="`+admin.Root+c.want) || strings.Contains(page, "<script>") {
-			t.Errorf("search for %q: want a link to %q, got %.1500s", c.query, c.want, hits)
-		}
-	}
-}
-
-func TestMatchAtTheStartOfAWordRanksHigher(t *testing.T) {
-	t.Parallel()
-	section := func(title, text string) entry {
-		return entry{text: text, foldedTitle: fold(title), foldedText: fold(text)}
-	}
-	inside, found := section("HTTPS", strings.Repeat("https ", 9)).match([]string{"tps"})
-	if !found {
-		t.Error("a match inside a word is no hit")
-	}
-	for _, text := range []string{"TPS", "https (TPS)", "https TPS2", "https MAX_TPS", "https 每秒TPS"} {
-		h, _ := section("Limits", text).match([]string{"tps"})
-		if h.score <= inside.score || h.Match != "TPS" {
-			t.Errorf("%q: score %d for %q, want over %d for TPS", text, h.score, h.Match, inside.score)
-		}
-	}
-}
-
-// Engineers search for the usual terms of the field.
-func TestUsualTermsFindTheirPages(t *testing.T) {
-	t.Parallel()
-	for query, page := range map[string]string{
-		"TPS": "measurements", "throughput": "measurements", "high availability": "cluster", "quorum": "recovery",
-		"concatenated": "smpp", "delivery receipt": "smpp", "DLR": "smpp", "MO": "replies", "failover": "routes", "RTHROTTLED": "support",
-	} {
-		hits := search(query, "en")
-		isWanted := func(h hit) bool { return h.Page == "en/"+page+".md" }
-		if !slices.ContainsFunc(hits[:min(len(hits), 5)], isWanted) {
-			t.Errorf("search for %q: %s is not among the first five hits", query, page)
-		}
-	}
-}
-
-// A reader who knows a page's title must find that page. A reader of Chinese may know only the English title.
-func TestTitlesFindTheirPages(t *testing.T) {
-	if testing.Short() {
-		t.Skip("searches once for each page")
-	}
-	t.Parallel()
-	for name, sections := range pages() {
-		title := sections[0].title
-		isPage := func(h hit) bool { return path.Base(h.Page) == path.Base(name) }
-		for _, language := range []string{path.Dir(name), "zh"} {
-			if !slices.ContainsFunc(search(title, language), isPage) {
-				t.Errorf("search for %q in %s: %s is not among the hits", title, language, name)
-			}
-		}
-	}
-}
-
-func TestChineseWordsFindTheirPagesFirst(t *testing.T) {
-	t.Parallel()
-	for query, want := range map[string]string{"恢复": "zh/recovery.md", "部门": "zh/access.md", "科室": "zh/access.md", "等保": "zh/security.md"} {
-		if hits := search(query, "zh"); len(hits) == 0 || hits[0].Page != want {
-			t.Errorf("search for %s: want %s first, got %+v", query, want, hits[:min(len(hits), 3)])
-		}
-	}
-}
-
 func TestPagesAreForUsers(t *testing.T) {
 	forMaintainers := regexp.MustCompile(`\bTest[A-Z]\w+|\w\.go\b|README\.md`)
 	for _, name := range slices.Concat(sources(t, "en"), sources(t, "zh")) {
@@ -329,8 +246,8 @@ func TestPagesAreForUsers(t *testing.T) {
 	}
 }
 
-func TestOnlyThreePagesAreEnglish(t *testing.T) {
-	english := []string{"first-release.md", "keys.md", "measurements.md"}
+func TestOnlyTwoPagesAreEnglish(t *testing.T) {
+	english := []string{"keys.md", "measurements.md"}
 	translated := sources(t, "zh")
 	for _, name := range sources(t, "en") {
 		if page := path.Base(name); !slices.Contains(english, page) && !slices.Contains(translated, "zh/"+page) {

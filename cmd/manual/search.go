@@ -3,6 +3,8 @@ package manual
 import (
 	"cmp"
 	"maps"
+	"path"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -18,6 +20,9 @@ const (
 	titleScore    = 10
 	maxTextScore  = 5 // one for each match
 )
+
+// symptoms is a table of links in the users' words. Each of its words counts as a title.
+const symptoms = "support.md#symptoms"
 
 // An entry is a section, prepared for the search.
 type entry struct {
@@ -36,6 +41,9 @@ var entries = sync.OnceValue(func() (all []entry) {
 				e.target, e.title = page+"#"+s.anchor, e.title+" › "+s.title
 			}
 			e.foldedTitle, e.foldedText = fold(s.title), fold(e.text)
+			if e.target == symptoms {
+				e.foldedTitle = e.foldedText
+			}
 			all = append(all, e)
 		}
 	}
@@ -61,7 +69,7 @@ func shorten(query string) string {
 type hit struct {
 	Page, Anchor, Title  string
 	Before, Match, After string // an excerpt
-	score                int
+	score                float64
 }
 
 // search returns the best sections that have all words of the query. It reads all languages, so a
@@ -84,7 +92,29 @@ func search(query, language string) (hits []hit) {
 		}
 	}
 	slices.SortStableFunc(hits, func(a, b hit) int { return cmp.Compare(b.score, a.score) })
+	if !isAboutUpgrading(words) {
+		hits = withUpgradeNotesLast(hits)
+	}
 	return hits[:min(len(hits), maxHits)]
+}
+
+// upgradeTerm matches the terms of an upgrade or a rollback, and the number of a release.
+var upgradeTerm = regexp.MustCompile(`upgrad|downgrad|roll(ing|ed)? ?back|go back|way back|release|(cluster |hold_)version|(^| )0\.\d+\.\d|升级|降级|回退|回滚|版本`)
+
+func isAboutUpgrading(words []string) bool { return upgradeTerm.MatchString(strings.Join(words, " ")) }
+
+// withUpgradeNotesLast moves the upgrade pages to the end. They mention most topics, but explain none.
+func withUpgradeNotesLast(hits []hit) []hit {
+	var topics, notes []hit
+	for _, h := range hits {
+		switch path.Base(h.Page) {
+		case "upgrade.md", "first-release.md":
+			notes = append(notes, h)
+		default:
+			topics = append(topics, h)
+		}
+	}
+	return append(topics, notes...)
 }
 
 func isChinese(r rune) bool { return unicode.Is(unicode.Han, r) }
@@ -114,6 +144,7 @@ func (e entry) match(words []string) (hit, bool) {
 	h.Page, h.Anchor, _ = strings.Cut(e.language+"/"+e.target, "#")
 	var shown string
 	for _, word := range words {
+		word = e.bestForm(word)
 		found := e.find(word)
 		if found == nil {
 			return h, false
@@ -122,7 +153,7 @@ func (e entry) match(words []string) (hit, bool) {
 			if len(part) > len(shown) && strings.Contains(e.foldedText, part) {
 				shown = part
 			}
-			h.score += e.score(part) * len(part) / len(word)
+			h.score += float64(e.score(part)) / float64(partsOf(word, part))
 		}
 	}
 	var start int
@@ -140,6 +171,11 @@ func (e entry) match(words []string) (hit, bool) {
 	return h, true
 }
 
+// partsOf returns the number of parts that a word has if it is cut like part: one, or its pairs of characters.
+func partsOf(word, part string) int {
+	return utf8.RuneCountInString(word) - utf8.RuneCountInString(part) + 1
+}
+
 // A fit says how much of a word a match covers. Any better fit ranks above all worse ones, so "TPS"
 // comes before "https", and "MO" before "move".
 type fit int
@@ -150,12 +186,15 @@ const (
 	wholeWord
 )
 
+// fitScore is the base score of a fit. Each match adds to it.
+func fitScore(f fit) int { return int(f) * (titleScore + maxTextScore) }
+
 // score rates the matches of a part of the query.
 func (e entry) score(part string) int {
 	titleFit, inTitle := bestMatches(e.foldedTitle, part)
 	textFit, inText := bestMatches(e.foldedText, part)
 	best := max(titleFit, textFit)
-	score := int(best) * (titleScore + maxTextScore)
+	score := fitScore(best)
 	if titleFit == best && len(inTitle) > 0 {
 		score += titleScore
 	}

@@ -1,0 +1,159 @@
+package manual
+
+import (
+	"net/url"
+	"path"
+	"slices"
+	"strings"
+	"testing"
+)
+
+func TestSearch(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct{ language, query, want string }{
+		{"en", "Disk FULL", "en/runbook.md#disk-full"},
+		{"en", "SmppbridgeNoLeader", "en/runbook.md#no-leader"},
+		{"en", "daily_quota", "en/keys.md#policy.accounts.daily_quota"},
+		{"zh", "ｄａｉｌｙ＿ｑｕｏｔａ", "zh/keys.md#policy.accounts.daily_quota"},
+		{"zh", "状态报告", "zh/words.md"},
+		{"zh", "什么是签名模板", "zh/words.md"},
+		{"zh", "钉钉", "zh/monitoring.md#a-chat-group"},
+		{"zh", "乱码", "zh/smpp.md#alphabets"},
+		{"en", "err038每分钟", ""},
+		{"en", "038每分钟", "zh/support.md#errs-by-next-step"},
+		{"en", "<script>\xff", ""},
+		{"en", " ", ""},
+	} {
+		page := get(admin, admin.Root+c.language+"/search?q="+url.QueryEscape(c.query)).Body.String()
+		_, hits, _ := strings.Cut(page, `<div id="hits">`)
+		if c.want == "" && strings.Contains(hits, "<br>") || !strings.Contains(hits, `href="`+admin.Root+c.want) || strings.Contains(page, "<script>") {
+			t.Errorf("search for %q: want a link to %q, got %.1500s", c.query, c.want, hits)
+		}
+	}
+}
+
+func TestMatchAtTheStartOfAWordRanksHigher(t *testing.T) {
+	t.Parallel()
+	section := func(title, text string) entry {
+		return entry{text: text, foldedTitle: fold(title), foldedText: fold(text)}
+	}
+	inside, found := section("HTTPS", strings.Repeat("https ", 9)).match([]string{"tps"})
+	if !found {
+		t.Error("a match inside a word is no hit")
+	}
+	for _, text := range []string{"TPS", "https (TPS)", "https TPS2", "https MAX_TPS", "https 每秒TPS"} {
+		h, _ := section("Limits", text).match([]string{"tps"})
+		if h.score <= inside.score || h.Match != "TPS" {
+			t.Errorf("%q: score %v for %q, want over %v for TPS", text, h.score, h.Match, inside.score)
+		}
+	}
+}
+
+// Engineers search for the usual terms of the field.
+func TestUsualTermsFindTheirPages(t *testing.T) {
+	t.Parallel()
+	for query, page := range map[string]string{
+		"TPS": "measurements", "throughput": "measurements", "high availability": "cluster", "quorum": "recovery",
+		"concatenated": "smpp", "delivery receipt": "smpp", "DLR": "smpp", "MO": "replies", "failover": "routes", "RTHROTTLED": "support",
+	} {
+		hits := search(query, "en")
+		isWanted := func(h hit) bool { return h.Page == "en/"+page+".md" }
+		if !slices.ContainsFunc(hits[:min(len(hits), 5)], isWanted) {
+			t.Errorf("search for %q: %s is not among the first five hits", query, page)
+		}
+	}
+}
+
+// A reader who knows a page's title must find that page. A reader of Chinese may know only the English title.
+func TestTitlesFindTheirPages(t *testing.T) {
+	if testing.Short() {
+		t.Skip("searches once for each page")
+	}
+	t.Parallel()
+	for name, sections := range pages() {
+		title := sections[0].title
+		isPage := func(h hit) bool { return path.Base(h.Page) == path.Base(name) }
+		for _, language := range []string{path.Dir(name), "zh"} {
+			if !slices.ContainsFunc(search(title, language), isPage) {
+				t.Errorf("search for %q in %s: %s is not among the hits", title, language, name)
+			}
+		}
+	}
+}
+
+func TestChineseWordsFindTheirPagesFirst(t *testing.T) {
+	t.Parallel()
+	for query, want := range map[string]string{"恢复": "zh/recovery.md", "部门": "zh/access.md", "科室": "zh/access.md", "等保": "zh/security.md"} {
+		if hits := search(query, "zh"); len(hits) == 0 || hits[0].Page != want {
+			t.Errorf("search for %s: want %s first, got %+v", query, want, hits[:min(len(hits), 3)])
+		}
+	}
+}
+
+// firstPages returns the pages of the first three hits, without their language and extension.
+func firstPages(query, language string) (names []string) {
+	hits := search(query, language)
+	for _, h := range hits[:min(len(hits), 3)] {
+		names = append(names, strings.TrimSuffix(path.Base(h.Page), ".md"))
+	}
+	return names
+}
+
+// A user types what they see. The page "support" is right where its table of symptoms has the answer.
+func TestSymptomsFindTheirPages(t *testing.T) {
+	t.Parallel()
+	for language, queries := range map[string]map[string]string{
+		"en": {
+			"no SMS arrived": "support", "SMS not received": "support", "no receipts": "support", "missing receipt": "support",
+			"duplicate": "promises", "duplicated SMS": "support", "sent twice": "promises", "late code": "routes",
+			"delayed codes": "support", "refused bind": "runbook", "cannot connect": "support", "disconnects": "support",
+			"garbled text": "smpp", "question marks": "support", "truncated long message": "support", "throttling": "daily",
+			"rotate AccessKey": "providers", "AccessKey rotation": "providers", "rotating passwords": "daily", "restoring a backup": "recovery",
+			"disk full": "runbook", "node does not start": "support",
+		},
+		"zh": {
+			"收不到短信": "support", "短信没收到": "support", "没有回执": "support", "收不到回执": "support",
+			"重复": "promises", "短信发了两次": "support", "重复发送": "support", "验证码延迟": "support",
+			"验证码太慢": "support", "绑定失败": "support", "连不上": "support", "掉线": "support",
+			"乱码": "smpp", "问号": "support", "长短信被截断": "support", "限流": "daily",
+			"更换AccessKey": "providers", "轮换AccessKey": "providers", "更换密码": "daily", "从备份恢复": "recovery",
+			"磁盘满了": "support", "无法启动": "support",
+		},
+	} {
+		for query, want := range queries {
+			got := firstPages(query, language)
+			if !slices.Contains(got, want) {
+				t.Errorf("search for %q: the first hits are in %v, want one in %s", query, got, want)
+			}
+		}
+	}
+}
+
+func TestUpgradeNotesComeLastUnlessAskedFor(t *testing.T) {
+	t.Parallel()
+	isNote := func(page string) bool {
+		return strings.Contains(page, "upgrade") || strings.Contains(page, "first-release")
+	}
+	for _, query := range []string{"lax_version", "shorten", "query_qps", "keep_unmatched", "127.0.0.1 backup", "脚本", "兜底模板"} {
+		hits := search(query, "en")
+		first := slices.IndexFunc(hits, func(h hit) bool { return isNote(h.Page) })
+		if first >= 0 && slices.ContainsFunc(hits[first:], func(h hit) bool { return !isNote(h.Page) }) {
+			t.Errorf("search for %q: %s comes before the page of a topic", query, hits[first].Page)
+		}
+	}
+	for _, query := range []string{"upgrading", "downgrade", "rollback", "roll back", "hold_version", "cluster version", "0.12.0", "升级", "回退", "集群版本"} {
+		if got := firstPages(query, "zh"); !slices.ContainsFunc(got, isNote) {
+			t.Errorf("search for %q: the first hits are in %v, want an upgrade page", query, got)
+		}
+	}
+}
+
+func TestOtherFormCountsOnlyAsAWholeWord(t *testing.T) {
+	t.Parallel()
+	for text, want := range map[string]bool{"key rotation": true, "it is rotated": true, "a counterrotation": false} {
+		e := entry{text: text, foldedText: text}
+		if _, got := e.match([]string{"rotating"}); got != want {
+			t.Errorf("%q matches rotating = %v, want %v", text, got, want)
+		}
+	}
+}
