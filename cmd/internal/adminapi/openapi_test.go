@@ -48,6 +48,8 @@ var parameters = map[string]struct{ kind, description string }{
 	"column":   {"string", "The name or number of the column that has the texts. By default, it is detected."},
 	"sheet":    {"string", "The sheet of an .xlsx file. By default, it is detected."},
 	"download": {"string", "For the audit log: the name of the file that the caller makes of the texts."},
+
+	"will_report": {"boolean", "The caller will use reportBackup after saving the file, so the download itself does not set backed_up."},
 }
 
 func TestOpenAPIIsCurrent(t *testing.T) {

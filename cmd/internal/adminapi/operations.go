@@ -195,7 +195,9 @@ var (
 	ListReadiness = define[Empty, []Readiness](Spec{Pattern: "GET /v1/cluster/readiness", ID: "listReadiness", Role: View, From: Opened, Diagnostic: true,
 		Summary: "Get the readiness of each member"})
 	GetSnapshot = download(Spec{Pattern: "GET /v1/cluster/snapshot", ID: "getSnapshot", Role: Admin, From: Opened, Audit: Each,
-		Media: "application/octet-stream", Summary: "Download a backup of the state"})
+		Query: "will_report", Media: "application/octet-stream", Summary: "Download a backup of the state"})
+	ReportBackup = define[BackupReport, Backups](Spec{Pattern: "POST /v1/cluster/backups", ID: "reportBackup", Role: Admin, From: Opened,
+		Summary: "Record that a backup was saved, or that this node's schedule is on or off"})
 	AddMember = define[MemberRequest, ChangedMember](Spec{Pattern: "POST /v1/cluster/join", ID: "addMember", Role: Admin, From: Opened, Timeout: 45 * time.Second, BadBody: badMember,
 		Summary: `Add a member. "node" and "addr" are required.`})
 	RemoveMember = define[MemberRequest, ChangedMember](Spec{Pattern: "POST /v1/cluster/remove", ID: "removeMember", Role: Admin, From: Opened, Timeout: 45 * time.Second, BadBody: badMember,

@@ -27,5 +27,7 @@ type Status struct {
 	ReportSources map[string]string `json:"report_sources,omitempty"`
 
 	ChatGroup bool `json:"chat_group,omitempty"` // whether this node has notify.url_file
-	BackedUp  bool `json:"backed_up,omitempty"`  // whether any node has ever sent a backup of the state
+	BackedUp  bool `json:"backed_up,omitempty"`  // whether the state has ever been backed up
+
+	Backups *Backups `json:"backups,omitempty"` // absent before 0.14.0
 }

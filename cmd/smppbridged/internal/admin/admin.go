@@ -222,6 +222,7 @@ func (s *Server) Routes() *http.ServeMux {
 	handle(m, adminapi.GetCluster, s.clusterStatus)
 	handle(m, adminapi.ListReadiness, s.readiness)
 	m.download(adminapi.GetSnapshot, s.snapshot)
+	handle(m, adminapi.ReportBackup, s.reportBackup)
 	handle(m, adminapi.AddMember, s.addMember)
 	handle(m, adminapi.RemoveMember, s.removeMember)
 	handle(m, adminapi.TransferLeadership, s.transfer)

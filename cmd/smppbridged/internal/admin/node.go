@@ -12,6 +12,7 @@ import (
 	"smppbridge/cmd/internal/buildinfo"
 	"smppbridge/cmd/internal/nodefiles"
 	"smppbridge/cmd/internal/wording"
+	"smppbridge/cmd/smppbridged/internal/backups"
 	"smppbridge/cmd/smppbridged/internal/notify"
 	"smppbridge/cmd/smppbridged/internal/policychange"
 	"smppbridge/store"
@@ -68,7 +69,8 @@ func (s *Server) status(r request, _ empty) (adminapi.Status, error) {
 		PolicyVersion: s.Store.Policy().Version,
 		ReportSources: s.Bridge.ReportSources(),
 		ChatGroup:     s.Config.Notify.URLFile != "",
-		BackedUp:      s.backedUp(),
+		BackedUp:      backups.Any(s.Store),
+		Backups:       new(backups.Read(s.Store)),
 		Messages:      states,
 		Outbox:        f.Outbox,
 		Binds:         s.Store.AllBinds(),
@@ -94,11 +96,7 @@ func (s *Server) names(r request, _ empty) (adminapi.Names, error) {
 	if r.Caller().IsLimited() {
 		return names, nil
 	}
-	var nodes []string
-	for _, m := range s.Cluster.Members() {
-		nodes = append(nodes, m.ID)
-	}
-	names["node"] = nodes
+	names["node"] = s.memberIDs()
 	return names, nil
 }
 

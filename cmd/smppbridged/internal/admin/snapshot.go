@@ -3,6 +3,7 @@ package admin
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"net/http"
 	"strconv"
@@ -10,28 +11,59 @@ import (
 	"time"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/smppbridged/internal/backups"
 	"smppbridge/cmd/smppbridged/internal/damage"
 	"smppbridge/store"
 )
 
 const syncWithin = 5 * time.Second // timeout for catching up with the leader
 
-// This record of the registry exists after the first backup.
-const backupSpace, backupKey = "backup", "first"
-
-func (s *Server) backedUp() bool {
-	_, ok := s.Store.Record(backupSpace, backupKey)
-	return ok
+// reportBackup records what smppctl has done on this node's machine.
+func (s *Server) reportBackup(r request, report adminapi.BackupReport) (out adminapi.Backups, err error) {
+	put := &store.Put{}
+	switch report.Schedule {
+	case "":
+	case adminapi.ScheduleOn:
+		put.Items = append(put.Items, backups.Scheduled(s.Config.NodeID))
+	case adminapi.ScheduleOff:
+		put.Items, err = backups.Unscheduled(s.Store, s.Config.NodeID, s.memberIDs())
+		if err != nil {
+			return out, err
+		}
+	default:
+		return out, badRequest(`the schedule must be "on" or "off"`)
+	}
+	if report.Saved {
+		put.Items = append(put.Items, backups.Saved(s.Cluster.Now())...)
+	}
+	if s.Store.ClusterVersion() < store.Since(put) {
+		return out, adminapi.Refuse(http.StatusConflict, "backups are recorded only from cluster version %d; upgrade all members", store.Since(put))
+	}
+	ctx, cancel := context.WithTimeout(r.Context(), syncWithin)
+	defer cancel()
+	if _, err := s.Cluster.Propose(ctx, put); err != nil {
+		return out, fmt.Errorf("record the backup: %w", err)
+	}
+	return backups.Read(s.Store), nil
 }
 
-// snapshot sends a backup, and records the first one for the console's first steps.
+func (s *Server) memberIDs() (ids []string) {
+	for _, m := range s.Cluster.Members() {
+		ids = append(ids, m.ID)
+	}
+	return ids
+}
+
+// snapshot sends a backup. For a client that does not report its success, such as curl, the
+// download sets Status.BackedUp, but is not the last known backup.
 func (s *Server) snapshot(r request) error {
 	if err := s.sendSnapshot(r); err != nil {
 		return err
 	}
-	put := &store.Put{Items: []store.PutItem{{Space: backupSpace, Key: backupKey, Value: []byte("sent")}}}
+	put := &store.Put{Items: []store.PutItem{backups.First()}}
+	willReport := r.URL.Query().Get("will_report") == "true"
 	noLeader := r.W.Header().Get(adminapi.HeaderStale) != ""
-	if s.backedUp() || noLeader || s.Store.ClusterVersion() < store.Since(put) {
+	if willReport || backups.Any(s.Store) || noLeader || s.Store.ClusterVersion() < store.Since(put) {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(r.Context()), syncWithin) // The client may have left.

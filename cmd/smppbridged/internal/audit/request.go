@@ -31,7 +31,7 @@ var (
 		version base summary first for end_waiting protocol mainland step accounts all_accounts
 		account system_id any_system_id template templates keep_otp route class sign signature signatures use prices state err code id ref
 		same_phone slower receipt since before phone mistyped number add remove
-		numbers now ended_by copies bad_numbers by steps limit dry_run unmasked settings variables draft undo collected`)
+		numbers now ended_by copies bad_numbers by steps limit dry_run unmasked settings variables draft undo collected saved schedule`)
 	recordedParameters = strings.Fields(`account day file full all expect seconds limit column sheet download`)
 )
 

@@ -28,6 +28,7 @@ var excused = map[string]string{
 	"putUpload filename":             "it can name a person",
 	"editDraft places":               "positions tell nothing without the draft",
 	"sendTest params":                "the text of a message",
+	"getSnapshot will_report":        "the report has its own entry",
 	"findMessages after":             "each page has its own entry",
 	"findRefused after":              "each page has its own entry",
 	"listIncoming after":             "each page has its own entry",

@@ -135,6 +135,7 @@ var adminCalls = []adminCall{
 	{"view", 200, `GET /v1/cluster`},
 	{"view", 200, `GET /v1/cluster/readiness`},
 	{"admin", 200, `GET /v1/cluster/snapshot`},
+	{"admin", 200, `POST /v1/cluster/backups {"saved":true}`},
 	{"admin", 400, `POST /v1/cluster/join {"node":"n2"}`},
 	{"admin", 400, `POST /v1/cluster/remove {}`},
 	{"admin", 409, `POST /v1/cluster/transfer {"node":"n9"}`},

@@ -37,7 +37,7 @@ func saveSnapshot(cmd *cobra.Command, node adminapi.Client, name string) error {
 	if _, err := os.Lstat(name); err == nil {
 		return fmt.Errorf("%s exists: choose a new file name for the backup", name)
 	}
-	resp, err := node.Download(cmd.Context(), adminapi.GetSnapshot, nil)
+	resp, err := node.Download(cmd.Context(), adminapi.GetSnapshot, adminapi.WillReport())
 	if err != nil {
 		return err
 	}
@@ -51,12 +51,23 @@ func saveSnapshot(cmd *cobra.Command, node adminapi.Client, name string) error {
 	}
 	if stale := resp.Header.Get(adminapi.HeaderStale); stale != "" {
 		fmt.Fprintln(cmd.ErrOrStderr(), "smppctl: warning: the node has lost contact with the majority, so the backup may lack the latest commits:", stale)
+	} else {
+		reportSaved(cmd, node)
 	}
 	out, words, index := cmd.OutOrStdout(), cli.ScreenLanguage(cmd), resp.Header.Get(adminapi.HeaderIndex)
 	_, err = fmt.Fprintln(out, cli.TerminalOrPipe(out,
 		words.Sprintf("%s: %d bytes, complete up to log entry %s", name, size, index),
 		fmt.Sprintf("%s: %d octets, all up to entry %s of the log", name, size, index)))
 	return err
+}
+
+// reportSaved records the backup in the cluster. A failure is only a warning, because the file is
+// complete. A node without the route has counted the download itself.
+func reportSaved(cmd *cobra.Command, node adminapi.Client) {
+	_, err := adminapi.ReportBackup.Call(cmd.Context(), node, adminapi.BackupReport{Saved: true}, nil)
+	if err != nil && !adminapi.LacksReportBackup(err) {
+		fmt.Fprintln(cmd.ErrOrStderr(), "smppctl: warning: the backup is complete, but the cluster may not have recorded it:", err)
+	}
 }
 
 // writeNew writes a backup to a temporary file. The file gets its final name only after it is
