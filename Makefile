@@ -45,7 +45,7 @@ NODETEST = ./cmd/smppbridged/internal/nodetest
 SLOWEST = $(NODETEST) ./cmd/smppbridged ./cluster ./cmd/smppctl ./bridge/internal/bridgetest ./cmd/internal/e2e/hostile ./store ./smpp ./bridge/aliyun \
 	./store/journal ./cmd/internal/e2e/manualtest ./cmd/interop ./cmd/smppload
 # Without LONG=1, these packages are not even compiled. Their tests are long, or belong to other targets.
-LONG_ONLY = $(addprefix ./cmd/internal/e2e/,hostile consoletest monitoringtest releasedtest setuptest uploadbench) \
+LONG_ONLY = $(addprefix ./cmd/internal/e2e/,backuptest hostile consoletest monitoringtest releasedtest setuptest uploadbench) \
 	./cmd/smppbridged/internal/simulation ./cmd/clustertest ./cmd/interop
 # The pattern ./... leaves out folders named testdata.
 ALL = ./... ./cluster/testdata/faketime ./cluster/testdata/memnet
@@ -247,6 +247,7 @@ ifndef OLD
 	$(GO) test -run '^$$' -bench '^BenchmarkAccept$$' -benchtime 200000x ./cmd/smppbridged
 	$(GO) test -run '^$$' -bench FullSample -benchtime 3x -cpu 1 ./cmd/smppbridged/internal/missing
 	$(GO) test -bench Month -benchtime 1x ./cmd/internal/e2e/uploadbench
+	$(GO) test -run '^$$' -bench Backup -benchtime 1x ./cmd/internal/e2e/backuptest
 	out=$$($(GO) test -count=1 -run '^TestHostile$$' -v ./cmd/internal/e2e/hostile -judge); status=$$?; \
 		printf '%s\n' "$$out" | grep -E ' p99 |want|^(---|FAIL|ok)'; exit $$status
 endif

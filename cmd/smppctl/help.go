@@ -58,7 +58,7 @@ func groupCommands(root *cobra.Command) {
 		{"Investigate problems:", "trace loglevel uncertain outcomes audit"},
 		{"Pause and resume sending:", "pause resume pauses cancel"},
 		{"Handle requests of recipients:", "optout dead-numbers forget"},
-		{"Maintain nodes:", "cluster drain undrain journal"},
+		{"Maintain nodes:", "backup cluster drain undrain journal"},
 	} {
 		root.AddGroup(&cobra.Group{ID: group.title, Title: group.title})
 		for _, cmd := range root.Commands() {

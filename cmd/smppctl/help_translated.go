@@ -14,9 +14,9 @@ import (
 )
 
 // translatedCommands returns the commands whose help exists in Chinese: "send", "resend", "kept",
-// "signature", the daily commands, and the whole groups of these.
+// "signature", "backup", the daily commands, and the whole groups of these.
 func translatedCommands(root *cobra.Command) (commands []*cobra.Command) {
-	names := []string{"send", "resend", "kept", "signature"}
+	names := []string{"send", "resend", "kept", "signature", "backup"}
 	for _, example := range dailyCommands {
 		names = append(names, strings.Fields(example)[0])
 	}

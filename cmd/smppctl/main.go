@@ -31,6 +31,7 @@
 //	smppctl trace --account bank-otp --for 60s
 //	smppctl optout list --account bank-promo
 //	smppctl cluster status
+//	smppctl backup /backup --schedule
 //
 // It exits with 0 on success and with 1 on failure. Failures include an invalid file, a text without a template and an
 // undelivered message. "policy apply" exits with 3 if another person has changed the policy in the meantime.
@@ -52,6 +53,7 @@ import (
 
 	"smppbridge/cmd/internal/buildinfo"
 	"smppbridge/cmd/internal/terminal"
+	"smppbridge/cmd/smppctl/internal/backupcmd"
 	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/cmd/smppctl/internal/clustercmd"
 	"smppbridge/cmd/smppctl/internal/findcmd"
@@ -118,7 +120,7 @@ func newRoot() *cobra.Command {
 		investigatecmd.NewAuditLog())
 	root.AddCommand(pausecmd.NewPause(), pausecmd.NewResume(), pausecmd.NewPauses(), pausecmd.NewCancel())
 	root.AddCommand(optoutcmd.NewOptOut(), optoutcmd.NewDeadNumbers())
-	root.AddCommand(clustercmd.NewCluster(), clustercmd.NewDrain(), clustercmd.NewUndrain())
+	root.AddCommand(clustercmd.NewCluster(), clustercmd.NewDrain(), clustercmd.NewUndrain(), backupcmd.NewBackup())
 	root.AddCommand(newVersion(), buildinfo.ManCommand())
 	root.InitDefaultCompletionCmd()
 	refuseUnknownSubcommands(root)

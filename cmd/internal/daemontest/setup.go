@@ -49,7 +49,7 @@ func ServeSimulatorOn(t *testing.T, sim *aliyunsim.Server, l net.Listener) strin
 }
 
 // WriteFile writes a private file.
-func WriteFile(t *testing.T, path, text string) {
+func WriteFile(t testing.TB, path, text string) {
 	t.Helper()
 	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
 		t.Fatal(err)
@@ -57,7 +57,7 @@ func WriteFile(t *testing.T, path, text string) {
 }
 
 // FreeAddr returns a loopback address that was free a moment ago.
-func FreeAddr(t *testing.T) string {
+func FreeAddr(t testing.TB) string {
 	t.Helper()
 	// The lock keeps the child processes of other tests from inheriting the socket.
 	syscall.ForkLock.RLock()
@@ -103,7 +103,7 @@ func Sleep(t *testing.T, ctx context.Context, d time.Duration) {
 var hashes sync.Map // cache of password hashes, which are slow to compute
 
 // HashOf returns a password hash that is quick to check.
-func HashOf(t *testing.T, password string) string {
+func HashOf(t testing.TB, password string) string {
 	t.Helper()
 	if h, ok := hashes.Load(password); ok {
 		return h.(string)

@@ -80,6 +80,21 @@
   值留空即恢复默认。system_id、密码哈希和 default_msg_ids 须直接编辑策略。
 'apply the change even if queued messages will not be delivered': '即使等待中的短信因此无法送达，也执行变更'
 
+# backup
+'Back up the state, the journal and the configuration to DIR, which must exist. Use another disk or a network share, and one folder for each node. The files contain credentials and phone numbers.': |-
+  把状态、短信记录和配置备份到 DIR，该目录必须已经存在。请使用另一块磁盘或网络存储，
+  每个节点单独用一个目录。备份文件含有凭据和手机号。
+'DIR keeps the six newest snapshots of the state, and every day of the journal. The command refuses a folder of another cluster, and a node whose state is older than the folder''s.': |-
+  DIR 保留最新的六份状态快照，以及每一天的短信记录。
+  如果目录属于另一个集群，或节点的状态比目录中的旧，命令会拒绝备份。
+'With --schedule, the backup then repeats twice a day. Without systemd, the command prints a line for cron, which uses --schedule=run. It also sets cluster.bootstrap: false, so that a node that has lost its data waits for a restore. To end the schedule, use --schedule=off.': |-
+  加 --schedule 后，每天自动备份两次。没有 systemd 时，命令会输出一行 cron 配置，
+  其中使用 --schedule=run。命令还会设置 cluster.bootstrap: false，使节点丢失数据后等待恢复。
+  用 --schedule=off 停止定时备份。
+'To restore, see: smppbridged recover --help': '恢复方法见：smppbridged recover --help'
+'the node''s configuration file (default: /etc/smppbridge/smppbridged.yaml, or the one beside the node''s data)': '节点的配置文件（默认：/etc/smppbridge/smppbridged.yaml，或节点数据目录旁的那一份）'
+'also back up twice a day from now on; --schedule=off ends that': '今后每天自动备份两次；--schedule=off 停止'
+
 # bill
 'Show the messages, segments and cost of each account in one month (UTC+8). A message belongs to the month in which it was accepted. --by splits the row of each account.': |-
   显示各账号某个月（UTC+8）的短信数、拆分条数和费用。

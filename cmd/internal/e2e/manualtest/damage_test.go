@@ -76,7 +76,7 @@ func TestDamagedFilesOfASingleNode(t *testing.T) {
 	kill := s.start()
 	s.shell("smppctl pause all")
 	s.submit("shop", waitsInBackup)
-	s.shell(firstBlock(t, "daily.md", "Back up"))
+	s.backUp()
 	s.shell("smppctl resume all")
 	s.awaitDelivery(waitsInBackup)
 	s.shell("smppctl optout add --account shop " + optedOut + "; smppctl pause all")

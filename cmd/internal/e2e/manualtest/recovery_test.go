@@ -115,6 +115,12 @@ func (s server) awaitDelivery(phone string) {
 	s.await("smppctl find --since 1h --format jsonl --phone "+phone, `"state":"delivered"`)
 }
 
+// backUp follows the manual. The configuration is not the service's, so the command writes no units.
+func (s server) backUp() {
+	s.t.Helper()
+	s.shell("mkdir -p /backup; " + strings.TrimSpace(firstBlock(s.t, "daily.md", "Back up")) + " --config /etc/smppbridge/smppbridged.yaml")
+}
+
 // firstBlock returns the first code block below a heading. Package manual checks that the Chinese
 // page has the same block.
 func firstBlock(t *testing.T, page, heading string) string {
@@ -168,7 +174,7 @@ func TestOnlyServerDies(t *testing.T) {
 	sim := newSimulator(t)
 	s := install(t, sim)
 	kill := s.start()
-	s.shell(firstBlock(t, "daily.md", "Back up")) // the first backup, of a unit without drop-ins
+	s.backUp() // the first backup, of a unit without drop-ins
 	s.shell("mv /backup/state-* /backup/state-2000-01-01-000000")
 	s.shell("mkdir -p " + dropIns + "; touch " + dropIns + "/key.conf")
 	s.shell("smppctl user add duty1 --role admin")
@@ -177,7 +183,7 @@ func TestOnlyServerDies(t *testing.T) {
 	s.shell("smppctl pause account lab; smppctl pause all")
 	s.submit("shop", sentAfter)
 	s.submit("lab", neverSent)
-	s.shell(firstBlock(t, "daily.md", "Back up"))
+	s.backUp()
 	s.shell("smppctl resume all")
 	s.submit("shop", acceptedLate)
 	s.awaitDelivery(sentAfter)

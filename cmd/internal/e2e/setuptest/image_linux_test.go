@@ -120,10 +120,9 @@ func TestImage(t *testing.T) {
 	s.docker("", "exec sms smppctl config check other/smppbridged.yaml").exits(1).says(`readable by group or others`)
 
 	s.shell("install -d -o 65532 " + s.root + "/backup").exits(0)
-	backup := strings.NewReplacer("-v /backup:", "-v "+s.root+"/backup:", "$(date +%F-%H%M%S)", "1")
-	s.docker("", backup.Replace(manual(`run .* cluster snapshot`))).exits(0)
-	s.docker("", backup.Replace(manual(`run .* journal backup`))).exits(0)
-	s.shell("ls backup/state-1 backup/journal/*.db").exits(0)
+	backup := strings.NewReplacer("-v /backup:", "-v "+s.root+"/backup:")
+	s.docker("", backup.Replace(manual(`run .* smppctl backup`))).exits(0)
+	s.shell("ls backup/state-* backup/journal/*.db backup/config.tar").exits(0)
 
 	// The simulator does not know the new key, so its refusal shows that the node uses that key.
 	changeKey := regexp.MustCompile(`(?m)^sudo (install .*)`).FindStringSubmatch(page)[1]

@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/smppctl/internal/backupcmd"
 	"smppbridge/cmd/smppctl/internal/cli"
 )
 
@@ -26,7 +27,7 @@ func NewCluster() *cobra.Command {
 You can send these commands to any member, which forwards changes to the leader.
 Send "leave" to the node that should leave, and run "add" on a member's own machine.`,
 	}
-	cmd.AddCommand(newClusterStatus(), newClusterAdd(), newClusterJoin(), newClusterRemove(), newClusterTransfer(), newClusterLeave(), newClusterSnapshot(), newClusterCerts())
+	cmd.AddCommand(newClusterStatus(), newClusterAdd(), newClusterJoin(), newClusterRemove(), newClusterTransfer(), newClusterLeave(), backupcmd.NewSnapshot(), newClusterCerts())
 	return cmd
 }
 

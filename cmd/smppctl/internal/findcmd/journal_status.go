@@ -83,13 +83,14 @@ so they get mode 0600. Keep them on encrypted storage. The command never deletes
 
 To restore, put a copy of DIR at journal/restore in a node's data directory.`,
 		Args: cobra.ExactArgs(1),
-		RunE: func(cmd *cobra.Command, args []string) error { return backUpJournal(cmd, node, args[0]) },
+		RunE: func(cmd *cobra.Command, args []string) error { return BackUpJournal(cmd, node, args[0]) },
 	}
 	cli.HTTPFlag(cmd, &node)
 	return cmd
 }
 
-func backUpJournal(cmd *cobra.Command, node adminapi.Client, dir string) error {
+// BackUpJournal copies the days that have changed to dir, and prints the result.
+func BackUpJournal(cmd *cobra.Command, node adminapi.Client, dir string) error {
 	checked := adminapi.GetJournal
 	checked.Spec = new(*checked.Spec)
 	checked.Timeout = adminapi.NoTimeout // The node reads whole days.
@@ -97,12 +98,13 @@ func backUpJournal(cmd *cobra.Command, node adminapi.Client, dir string) error {
 	if err != nil {
 		return err
 	}
+	progress := cli.NewProgress(cmd, dir)
 	b := journal.Backup{Dir: dir, Fetch: func(d journal.Day) (io.ReadCloser, error) {
 		resp, err := node.Download(cmd.Context(), adminapi.GetJournalDay, nil, d.String())
 		if err != nil {
 			return nil, err
 		}
-		return resp.Body, nil
+		return progress.Of(resp.Body), nil
 	}}
 	err = b.Update(s.Inventory)
 	for _, g := range s.Missing {

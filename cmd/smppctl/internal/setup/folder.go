@@ -5,6 +5,7 @@
 //	bundle.go   turns a member's files into those of a new node
 //	join.go     fits these files to the new machine
 //	console.go  opens the admin listener to other hosts
+//	backup.go   what "smppctl backup" reads and changes in a configuration
 //	editor.go   changes keys of a configuration
 //	service.go  systemd's drop-ins and commands
 package setup

@@ -171,17 +171,9 @@ func (m *Member) Write() error {
 	if err := m.setClusterSection(advertise); err != nil {
 		return err
 	}
-	target, err := filepath.EvalSymlinks(m.File)
+	target, public, err := m.configPermissions()
 	if err != nil {
 		return err
-	}
-	var old unix.Stat_t
-	if err := unix.Stat(target, &old); err != nil {
-		return err
-	}
-	public := permissions{fs.FileMode(old.Mode).Perm(), int(old.Uid), int(old.Gid)}
-	if os.Geteuid() != 0 {
-		public.group = -1 // The user may not be in that group.
 	}
 	for _, file := range m.pending {
 		p := public
@@ -198,6 +190,24 @@ func (m *Member) Write() error {
 		}
 	}
 	return replaceFile(target, []byte(m.text), public)
+}
+
+// configPermissions returns the configuration's path without links, and the permissions that a
+// replacement must get.
+func (m *Member) configPermissions() (target string, p permissions, err error) {
+	target, err = filepath.EvalSymlinks(m.File)
+	if err != nil {
+		return "", p, err
+	}
+	var old unix.Stat_t
+	if err := unix.Stat(target, &old); err != nil {
+		return "", p, err
+	}
+	p = permissions{fs.FileMode(old.Mode).Perm(), int(old.Uid), int(old.Gid)}
+	if os.Geteuid() != 0 {
+		p.group = -1 // The user may not be in that group.
+	}
+	return target, p, nil
 }
 
 // secretPermissions returns the permissions of a new secret, given those of the configuration.

@@ -25,6 +25,11 @@ func Systemctl(ctx context.Context, commands ...string) error {
 	for _, command := range commands {
 		calls = append(calls, []string{command, "smppbridged"})
 	}
+	return RunSystemctl(ctx, calls...)
+}
+
+// RunSystemctl runs systemctl with each list of arguments, until one fails.
+func RunSystemctl(ctx context.Context, calls ...[]string) error {
 	for _, args := range calls {
 		if out, err := exec.CommandContext(ctx, "systemctl", args...).CombinedOutput(); err != nil {
 			return fmt.Errorf("systemctl %s: %w: %s", strings.Join(args, " "), err, bytes.TrimSpace(out))

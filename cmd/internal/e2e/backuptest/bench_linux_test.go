@@ -1,0 +1,80 @@
+package backuptest
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"smppbridge/cmd/internal/daemontest"
+	"smppbridge/smpp"
+	"smppbridge/smpp/smpptest"
+)
+
+// BenchmarkBackup measures a client's submits and the node's memory during a backup. The smaller
+// state shows whether the memory grows with the size.
+func BenchmarkBackup(b *testing.B) {
+	n := startNode(b, "")
+	n.smppctl("pause", "route", "main")
+	for _, megabytes := range []int64{250, 1000} {
+		n.fill(megabytes * 1e6)
+		b.Run(fmt.Sprint(megabytes, "MB"), func(b *testing.B) { measure(b, n) })
+	}
+}
+
+// fill submits long messages until the state has the size.
+func (n *node) fill(size int64) {
+	for n.status().Store.FileSize < size {
+		load := exec.Command(daemontest.Program(n.t, "smppload"), "--addr", n.smpp, "--system-id", "shop", "--password", daemontest.Password,
+			"--duration", "0", "--messages", "10000", "--binds", "1", "--text", "{n}"+strings.Repeat("长", 900))
+		if out, err := load.CombinedOutput(); err != nil {
+			n.t.Fatalf("smppload: %v\n%s", err, out)
+		}
+	}
+}
+
+func measure(b *testing.B, n *node) {
+	esme := smpptest.Dial(b, n.smpp)
+	esme.MustBind(smpp.Transmitter, "shop", daemontest.Password)
+	size := n.status().Store.FileSize
+	proc := fmt.Sprint("/proc/", n.process.Process.Pid)
+	must(b, os.WriteFile(proc+"/clear_refs", []byte("5"), 0)) // This resets VmHWM.
+	before := memory(b, proc, "VmRSS:")
+	var waits []time.Duration
+	for b.Loop() {
+		backup := n.command("backup", b.TempDir())
+		done := make(chan error, 1)
+		go func() { done <- backup.Run() }()
+		for pace := time.Tick(5 * time.Millisecond); len(done) == 0; <-pace {
+			began := time.Now()
+			esme.Send(&smpp.SubmitSM{DestinationAddr: fmt.Sprintf("139%08d", len(waits)), ShortMessage: "hello"})
+			if header, _ := esme.Next(); header.Status != smpp.StatusOK {
+				b.Fatalf("status of a submit during the backup = %v", header.Status)
+			}
+			waits = append(waits, time.Since(began))
+		}
+		must(b, <-done)
+	}
+	slices.Sort(waits)
+	peak := memory(b, proc, "VmHWM:")
+	b.ReportMetric(float64(size)/1e6, "MB-state")
+	b.ReportMetric(peak, "MB-peak")
+	b.ReportMetric(peak-before, "MB-more")
+	b.ReportMetric(float64(len(waits)), "submits")
+	b.ReportMetric(waits[len(waits)*99/100].Seconds()*1000, "ms-p99")
+	b.ReportMetric(waits[len(waits)-1].Seconds()*1000, "ms-slowest")
+}
+
+// memory returns a field of a process's status, in megabytes.
+func memory(b *testing.B, proc, field string) float64 {
+	status, err := os.ReadFile(proc + "/status")
+	must(b, err)
+	_, value, _ := strings.Cut(string(status), field)
+	var kib float64
+	_, err = fmt.Sscan(value, &kib)
+	must(b, err)
+	return kib * 1024 / 1e6
+}

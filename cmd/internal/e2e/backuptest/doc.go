@@ -1,0 +1,2 @@
+// Package backuptest tests and measures "smppctl backup" with real nodes.
+package backuptest

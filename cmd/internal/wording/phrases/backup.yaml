@@ -1,0 +1,43 @@
+# smppctl backup
+'to end the schedule, write --schedule=off': '要停止定时备份，请写成 --schedule=off'
+'%q is not a value of --schedule: use --schedule or --schedule=off': '--schedule 不接受 %q：请使用 --schedule 或 --schedule=off'
+'DIR is empty: name the folder for the backup': 'DIR 为空：请指定备份目录'
+'smppctl: warning: %s': 'smppctl：警告：%s'
+'The backup in %s is complete.': '备份已完成，位于 %s。'
+'The node has no journal, because journal.enabled is false.': 'journal.enabled 为 false，节点没有短信记录可备份。'
+'%s: days past journal.retention: %d; delete them unless you need an archive': '%s：有 %d 天的记录已超过 journal.retention；如不需要归档，请删除'
+'the node cannot record backups or warn of missing ones until it is upgraded': '节点升级之前无法登记备份，也不会在备份中断时告警'
+'the cluster may not have recorded this backup: %w': '集群可能没有登记本次备份：%w'
+'node %s has no data to back up: restore it, or add it to a cluster': '节点 %s 没有可备份的数据：请先恢复数据，或将它加入集群'
+'%s: %d MiB so far': '%s：已复制 %d MiB'
+'write the snapshot: %w': '写入快照失败：%w'
+
+# The folder.
+'%s does not exist: mount its disk, or create the folder': '%s 不存在：请挂载磁盘或创建该目录'
+'another backup is writing to %s: try again when it is done': '另一个备份正在写入 %s：请等它结束后重试'
+'%s has the node''s own files: choose another folder': '%s 存放着节点自己的文件：请换一个目录'
+'%s has backups of cluster %s, but this node belongs to cluster %s. If the node has lost its data, restore it (smppbridged recover --help); otherwise, choose another folder': '%s 中是集群 %s 的备份，而本节点属于集群 %s。如果节点丢失了数据，请先恢复（smppbridged recover --help）；否则请换一个目录'
+'the node is at epoch %d, log entry %d, which is behind %s. If the node has lost its data, restore it (smppbridged recover --help); otherwise, choose another folder': '节点处于 epoch %d、第 %d 条日志，落后于 %s。如果节点丢失了数据，请先恢复（smppbridged recover --help）；否则请换一个目录'
+'%s is on the node''s own disk, which has %d MiB free. The backup needs %d MiB and must leave 1 GiB: free some space, or use another disk': '%s 与节点数据在同一块磁盘上，剩余 %d MiB。备份需要 %d MiB，且必须留出 1 GiB：请清理空间或换一块磁盘'
+'%s is on the node''s own disk, so one failure can destroy both; copy it to another machine': '%s 与节点数据在同一块磁盘上，一次故障就可能两者全丢；请把它复制到另一台机器'
+'an old snapshot remains: %w': '未能删除旧快照：%w'
+'other users can read the credentials in %s; mount its disk with umask=077, or use another': '其他用户可以读取 %s 中的凭据；请用 umask=077 挂载该磁盘，或换一块磁盘'
+'other users can replace the files in %s; give that folder to yourself, with mode 0700': '其他用户可以替换 %s 中的文件；请把该目录的属主改为自己，权限设为 0700'
+
+# The configuration.
+'the configuration is not backed up, because it was not found; run the command on the node''s machine, with sudo or --config': '没有找到配置文件，因此未备份配置；请在节点所在的机器上用 sudo 运行本命令，或加 --config'
+'write %s: %w': '写入 %s 失败：%w'
+'%s: files: %d, relative to %s': '%s：共 %d 个文件，路径相对于 %s'
+'%s is outside %s, so back it up yourself': '%s 不在 %s 之内，请自行备份'
+
+# The schedule.
+'--schedule needs the node''s configuration: run the command on the node''s machine, with sudo or --config': '--schedule 需要节点的配置文件：请在节点所在的机器上用 sudo 运行本命令，或加 --config'
+'--schedule changes files in %s: use sudo': '--schedule 要修改 %s 中的文件：请使用 sudo'
+'--schedule needs a path in UTF-8 and without control characters: rename %q': '--schedule 要求路径为 UTF-8 编码且不含控制字符：请重命名 %q'
+'set cluster.bootstrap: false in %s yourself, so that a node that has lost its data waits for a restore: %w': '请自行在 %s 中设置 cluster.bootstrap: false，使节点丢失数据后等待恢复：%w'
+'%s now has cluster.bootstrap: false. If the node loses its data, it waits for a restore, instead of sending without its opt-outs and users.': '%s：已设置 cluster.bootstrap: false。今后节点如果丢失数据，会等待恢复，而不会在没有退订名单和用户的情况下继续发送。'
+'This node is not a service of systemd. To back up twice a day, add this line with "crontab -e":': '本节点不是 systemd 服务。要每天备份两次，请用 crontab -e 添加下面这一行：'
+'The backup repeats at 03:17 and 15:17. For its log, run: journalctl -u %s': '今后每天 03:17 和 15:17 自动备份。查看日志：journalctl -u %s'
+'Scheduled backups are off.': '定时备份已停止。'
+'Remove the backup''s line with "crontab -e".': '请用 crontab -e 删除备份所在的那一行。'
+'the cluster still expects backups, so run this command again when the node works: %w': '集群仍在等待定时备份，请在节点恢复正常后再次运行本命令：%w'

@@ -1,0 +1,191 @@
+package backupcmd
+
+import (
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"syscall"
+	"time"
+
+	"smppbridge/cmd/internal/backupdir"
+	"smppbridge/configs/textfile"
+	"smppbridge/store/journal"
+)
+
+const (
+	keptSnapshots = 6
+	ownDiskMargin = 1 << 30 // bytes that a backup must leave free on the node's disk
+	mebibyte      = 1 << 20
+)
+
+// lockFolder keeps other backups out of dir. It never creates dir, whose disk may not be mounted.
+func lockFolder(dir string) (unlock func(), err error) {
+	folder, err := os.OpenFile(dir, os.O_RDONLY|syscall.O_DIRECTORY, 0)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, textfile.Errorf("%s does not exist: mount its disk, or create the folder", dir)
+	}
+	if err != nil {
+		return nil, err
+	}
+	// Other errors mean that the file system has no locks, which must not prevent a backup.
+	err = syscall.Flock(int(folder.Fd()), syscall.LOCK_EX|syscall.LOCK_NB)
+	if errors.Is(err, syscall.EWOULDBLOCK) {
+		folder.Close()
+		return nil, textfile.Errorf("another backup is writing to %s: try again when it is done", dir)
+	}
+	return func() { folder.Close() }, nil
+}
+
+var partName = regexp.MustCompile(`^(.+)` + regexp.QuoteMeta(partSuffix) + `\d+$`)
+
+// prepareFolder deletes the temporary files of a run that was killed.
+func (b *backup) prepareFolder() error {
+	isConfigDir := b.config != nil && isSameFile(b.dir, filepath.Dir(b.configFile))
+	if isConfigDir || isSameFile(b.dir, b.dataDir) {
+		return textfile.Errorf("%s has the node's own files: choose another folder", b.dir)
+	}
+	err := removeParts(b.dir, func(name string) bool {
+		s, isSnapshot := backupdir.ParseName(name)
+		return isSnapshot && s.ClusterID == b.cluster.ClusterID || name == backupdir.ConfigName
+	})
+	if err != nil {
+		return err
+	}
+	// The journal's backup deletes the parts of its days itself.
+	return removeParts(filepath.Join(b.dir, backupdir.JournalName), func(name string) bool { return name == "inventory.json" })
+}
+
+func removeParts(dir string, isOurs func(finalName string) bool) error {
+	entries, _ := os.ReadDir(dir) // The step that writes to dir reports a fault.
+	for _, entry := range entries {
+		match := partName.FindStringSubmatch(entry.Name())
+		if match == nil || !isOurs(match[1]) {
+			continue
+		}
+		if err := os.Remove(filepath.Join(dir, entry.Name())); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// ownSnapshots lists the folder's snapshots, which must all be of the node's cluster. A node that
+// has lost its data may have created a new cluster, whose snapshots would replace all good ones.
+func (b *backup) ownSnapshots() ([]backupdir.Snapshot, error) {
+	snapshots, err := backupdir.List(b.dir)
+	if err != nil {
+		return nil, err
+	}
+	for _, id := range backupdir.ClusterIDs(snapshots) {
+		if id != b.cluster.ClusterID {
+			return nil, textfile.Errorf("%s has backups of cluster %s, but this node belongs to cluster %s. "+
+				"If the node has lost its data, restore it (smppbridged recover --help); otherwise, choose another folder", b.dir, id, b.cluster.ClusterID)
+		}
+	}
+	return snapshots, nil
+}
+
+func (b *backup) checkNotBehind(next backupdir.Snapshot, earlier []backupdir.Snapshot) error {
+	if len(earlier) == 0 {
+		return nil
+	}
+	newest := earlier[len(earlier)-1]
+	if !next.Behind(newest) {
+		return nil
+	}
+	return textfile.Errorf("the node is at epoch %d, log entry %d, which is behind %s. "+
+		"If the node has lost its data, restore it (smppbridged recover --help); otherwise, choose another folder", next.Epoch, next.Index, filepath.Join(b.dir, newest.Name()))
+}
+
+// checkOwnDisk prevents a backup from filling the node's disk, which would stop the node.
+func (b *backup) checkOwnDisk(stateBytes int64) error {
+	var target, data syscall.Stat_t
+	if syscall.Stat(b.dir, &target) != nil || syscall.Stat(b.dataDir, &data) != nil || target.Dev != data.Dev {
+		return nil
+	}
+	free, err := b.freeBytes(b.dir)
+	if err != nil {
+		return err
+	}
+	needed := stateBytes + journalGrowth(filepath.Join(b.dataDir, "journal"), filepath.Join(b.dir, backupdir.JournalName))
+	if free-needed < ownDiskMargin {
+		return textfile.Errorf("%s is on the node's own disk, which has %d MiB free. The backup needs %d MiB and must leave 1 GiB: free some space, or use another disk",
+			b.dir, free/mebibyte, (needed+mebibyte-1)/mebibyte)
+	}
+	b.warn(b.sprintf("%s is on the node's own disk, so one failure can destroy both; copy it to another machine", b.dir))
+	return nil
+}
+
+// journalGrowth estimates the bytes that an update of the journal's copy needs. A day counts if it
+// was not copied after its end. The node also makes a temporary copy of one day at a time.
+func journalGrowth(journalDir, copyDir string) int64 {
+	var total, largest int64
+	copies := dayFiles(copyDir)
+	for day, file := range dayFiles(journalDir) {
+		isCopied := copies[day] != nil && copies[day].ModTime().After(day.End())
+		if !isCopied {
+			total += file.Size()
+			largest = max(largest, file.Size())
+		}
+	}
+	return total + largest
+}
+
+func countExpiredDays(dir string, keptSince time.Time) (count int) {
+	for day := range dayFiles(dir) {
+		if !day.End().After(keptSince) {
+			count++
+		}
+	}
+	return count
+}
+
+// dayFiles returns the days in a journal or its copy. A folder that cannot be read has none.
+func dayFiles(dir string) map[journal.Day]fs.FileInfo {
+	files := map[journal.Day]fs.FileInfo{}
+	entries, _ := os.ReadDir(dir)
+	for _, entry := range entries {
+		name, isDatabase := strings.CutSuffix(entry.Name(), ".db")
+		day, dayErr := journal.ParseDay(name)
+		info, infoErr := entry.Info()
+		if isDatabase && dayErr == nil && infoErr == nil {
+			files[day] = info
+		}
+	}
+	return files
+}
+
+// prune deletes the oldest of the earlier snapshots. A failure is only a warning, because the
+// storage may forbid deletions.
+func (b *backup) prune(earlier []backupdir.Snapshot, saved backupdir.Snapshot) {
+	others := slices.DeleteFunc(earlier, func(s backupdir.Snapshot) bool { return s == saved })
+	surplus := max(0, len(others)+1-keptSnapshots)
+	for _, s := range others[:surplus] {
+		if err := os.Remove(filepath.Join(b.dir, s.Name())); err != nil {
+			b.warn(b.sprintf("an old snapshot remains: %w", err))
+		}
+	}
+}
+
+// warnOfAccess warns of permissions that expose the credentials, or let others change what root
+// will restore. File systems such as exFAT ignore the mode that a file is created with.
+func (b *backup) warnOfAccess() {
+	var archive, folder syscall.Stat_t
+	archiveName := filepath.Join(b.dir, backupdir.ConfigName)
+	if syscall.Stat(b.dir, &folder) != nil {
+		return
+	}
+	hasArchive := syscall.Stat(archiveName, &archive) == nil
+	if hasArchive && archive.Mode&0o044 != 0 {
+		b.warn(b.sprintf("other users can read the credentials in %s; mount its disk with umask=077, or use another", archiveName))
+	}
+	// The archive's owner is this user as the file system sees it, also with NFS's root_squash.
+	hasOtherOwner := hasArchive && folder.Uid != 0 && folder.Uid != archive.Uid
+	if hasOtherOwner || folder.Mode&0o022 != 0 {
+		b.warn(b.sprintf("other users can replace the files in %s; give that folder to yourself, with mode 0700", b.dir))
+	}
+}
