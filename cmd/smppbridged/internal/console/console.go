@@ -2,7 +2,6 @@ package console
 
 import (
 	"embed"
-	"fmt"
 	"html/template"
 	"log/slog"
 	"net/http"
@@ -47,39 +46,38 @@ type Config struct {
 
 // A Console serves the web interface of one node.
 type Console struct {
-	cfg       Config
-	mux       *http.ServeMux
-	roles     map[string]adminapi.Role // the least role for each pattern of mux
-	templates map[audience]*template.Template
-	assets    map[string]string // URL of each asset, keyed by file extension
-	cache     queryCache
-	drafting  chan struct{} // holds a value while a page reads a sample of texts
+	cfg      Config
+	mux      *http.ServeMux
+	roles    map[string]adminapi.Role // the least role for each pattern of mux
+	assets   map[string]string        // URL of each asset, keyed by file extension
+	cache    queryCache
+	drafting chan struct{} // holds a value while a page reads a sample of texts
 }
 
-// parsedTemplates returns the embedded templates. All consoles of a process share them.
-var parsedTemplates = sync.OnceValues(func() (parsed map[audience]*template.Template, err error) {
-	parsed = map[audience]*template.Template{}
+// A templateParser returns one audience's copy of the embedded templates. It parses them at its
+// first call, because each copy takes memory and most nodes never need all of them.
+type templateParser func() (*template.Template, error)
+
+// templateParsers returns the parser of each audience. All consoles of a process share them.
+var templateParsers = sync.OnceValue(func() map[audience]templateParser {
+	parsers := map[audience]templateParser{}
 	for code, l := range wording.ForConsole() {
 		for _, a := range []audience{{code, false}, {code, true}} {
-			if parsed[a], err = template.New("").Funcs(templateFuncs(l, a)).ParseFS(embedded, "templates/*.html"); err != nil {
-				return nil, err
-			}
+			parsers[a] = sync.OnceValues(func() (*template.Template, error) {
+				return template.New("").Funcs(templateFuncs(l, a)).ParseFS(embedded, "templates/*.html")
+			})
 		}
 	}
-	return parsed, nil
+	return parsers
 })
 
 // New returns a Console.
-func New(cfg Config) (*Console, error) {
-	templates, err := parsedTemplates()
-	if err != nil {
-		return nil, fmt.Errorf("load the console: %w", err)
-	}
-	c := &Console{cfg: cfg, mux: http.NewServeMux(), roles: map[string]adminapi.Role{}, templates: templates, drafting: make(chan struct{}, 1)}
+func New(cfg Config) *Console {
+	c := &Console{cfg: cfg, mux: http.NewServeMux(), roles: map[string]adminapi.Role{}, drafting: make(chan struct{}, 1)}
 	c.addAssets()
 	c.addPages()
 	c.addFormPages()
-	return c, nil
+	return c
 }
 
 // Wrap serves the console's paths, and passes the requests for api to next. A browser gets an error

@@ -23,6 +23,17 @@ func panicOf(f func()) (value any) {
 	return nil
 }
 
+// A node parses its templates only at the first page, so this test must find a broken one.
+func TestTemplatesParseForEachAudience(t *testing.T) {
+	for code := range wording.ForConsole() {
+		for _, a := range []audience{{code, false}, {code, true}} {
+			if _, err := templateParsers()[a](); err != nil {
+				t.Errorf("templates for %+v: %v", a, err)
+			}
+		}
+	}
+}
+
 func TestTemplatesUseDefinedKeys(t *testing.T) {
 	names, _ := fs.Glob(embedded, "templates/*")
 	for _, use := range regexp.MustCompile(`[{(]t "([^"]+)"`).FindAllSubmatch(joinFiles(names...), -1) {

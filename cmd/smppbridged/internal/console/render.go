@@ -52,12 +52,15 @@ type layoutView struct {
 
 // render sends a page. If it returns an error, nothing has been sent.
 func (r *request) render(p page) error {
+	templates, err := templateParsers()[r.audience()]()
+	if err != nil {
+		return err
+	}
 	var content, whole bytes.Buffer
-	templates := r.console.templates[r.audience()]
 	if err := templates.ExecuteTemplate(&content, p.Template, p.View); err != nil {
 		return err
 	}
-	err := templates.ExecuteTemplate(&whole, "layout.html", layoutView{
+	err = templates.ExecuteTemplate(&whole, "layout.html", layoutView{
 		page: p, Content: template.HTML(content.String()), Lang: r.words.Code, Theme: preference(r.Request, "theme"),
 		Back: r.returnPath(), Node: r.console.cfg.Node, Version: r.console.cfg.Version,
 		Now: r.now, Caller: r.caller, Nav: r.navigation(), Assets: r.console.assets,

@@ -37,7 +37,8 @@ func TestSharedQueriesRespectRoles(t *testing.T) {
 // requestWith returns an operator's request. Its admin API gives the answers by path, and
 // "{}" for other queries. All changes fail with the status.
 func requestWith(t *testing.T, form string, answers map[string]string, status int) (*request, *httptest.ResponseRecorder) {
-	c, err := New(Config{Log: slog.New(slog.DiscardHandler), API: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	t.Helper()
+	c := New(Config{Log: slog.New(slog.DiscardHandler), API: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		body, _ := io.ReadAll(r.Body)
 		answer := answers[r.URL.Path]
 		if r.Method != "GET" && !strings.Contains(string(body), `"dry_run":true`) && !slices.Contains([]string{"count", "explain"}, path.Base(r.URL.Path)) {
@@ -46,9 +47,6 @@ func requestWith(t *testing.T, form string, answers map[string]string, status in
 		}
 		fmt.Fprint(w, cmp.Or(answer, "{}"))
 	})})
-	if err != nil {
-		t.Fatal(err)
-	}
 	out := httptest.NewRecorder()
 	r := &request{words: english, console: c, w: out, now: time.Now(), caller: access.Caller{Role: adminapi.Operate},
 		Request: httptest.NewRequest("POST", "/", strings.NewReader(form))}

@@ -37,7 +37,7 @@ func trafficRequest(t *testing.T, now time.Time, messages []store.Step) (*reques
 			batch.Add(&m)
 		}
 	}
-	c, err := New(Config{API: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	c := New(Config{API: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path != "/v1/messages/count" {
 			http.NotFound(w, r)
 			return
@@ -49,7 +49,7 @@ func trafficRequest(t *testing.T, now time.Time, messages []store.Step) (*reques
 			t.Error(err)
 		}
 	})})
-	if err := errors.Join(err, j.Append(&batch), j.Sync(t.Context())); err != nil {
+	if err := errors.Join(j.Append(&batch), j.Sync(t.Context())); err != nil {
 		t.Fatal(err)
 	}
 	return &request{Request: httptest.NewRequest("GET", "/", nil), words: english, console: c, now: now}, j
@@ -64,9 +64,13 @@ func trafficOf(t *testing.T, r *request) traffic {
 }
 
 func trafficHTML(t *testing.T, r *request) string {
+	templates, err := templateParsers()[r.audience()]()
+	if err != nil {
+		t.Fatal(err)
+	}
 	var out strings.Builder
 	for _, block := range []string{"traffic", "reasons"} {
-		if err := r.console.templates[r.audience()].ExecuteTemplate(&out, block, trafficOf(t, r)); err != nil {
+		if err := templates.ExecuteTemplate(&out, block, trafficOf(t, r)); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -38,18 +38,16 @@ func (n *Node) startAdmin(context.Context) error {
 	a := &n.admin
 	cfg := n.opts.HTTP
 	mux := a.api.Routes()
-	pages, err := console.New(console.Config{
+	pages := console.New(console.Config{
 		API: access.Authorize(mux, mux), Guard: a.guard, OIDC: cfg.OIDC.Issuer != "", Texts: n.opts.Journal.Texts,
 		Node: n.opts.NodeID, Version: buildinfo.Version(), Log: n.log, Now: time.Now,
 		Currency:         func() string { return a.api.Policy().Currency },
 		RoutesWithoutQPS: func() []string { return policytext.RoutesWithoutQPS(a.api.Policy(), n.Store.Policy().Doc) },
 	})
-	if err != nil {
-		return err
-	}
 	handler := admin.GuardHosts(cfg, a.explainWrongPort(pages.Wrap(mux, a.guard.Wrap(mux, mux))), pages.RefuseOtherSite())
 	a.server = n.newHTTPServer("admin", handler)
 	a.socket = n.newHTTPServer("admin_socket", handler)
+	var err error
 	if cfg.TLS.Used() {
 		a.certificates, err = nodefiles.HTTPCertificates("http.tls", cfg.TLS, n.log)
 		if err != nil {
