@@ -5,6 +5,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 
 	"smppbridge/bridge/refusal"
 	"smppbridge/smpp"
@@ -20,27 +21,32 @@ type detailPattern struct {
 
 var placeholder = regexp.MustCompile(`\{\d\}`)
 
-// detailPatterns returns the longest patterns first, because they are the most specific ones.
-func detailPatterns(pairs map[string][2]string) (list []detailPattern) {
-	for key, pair := range pairs {
+// detailPatterns returns the longest patterns first, because they are the most specific ones. It
+// compiles them at its first call, because they take nearly a megabyte.
+var detailPatterns = sync.OnceValue(func() (list []detailPattern) {
+	english := Languages()[English].words
+	for key, text := range english {
 		if !strings.HasPrefix(key, "detail.") {
 			continue
 		}
-		parts := placeholder.Split(pair[0], -1)
+		parts := placeholder.Split(text, -1)
 		for i := range parts {
 			parts[i] = regexp.QuoteMeta(parts[i])
 		}
 		list = append(list, detailPattern{regexp.MustCompile("^" + strings.Join(parts, "([^;:]+)") + "$"), key})
 	}
 	slices.SortFunc(list, func(a, b detailPattern) int {
-		return cmp.Or(len(pairs[b.key][0])-len(pairs[a.key][0]), cmp.Compare(a.key, b.key))
+		return cmp.Or(len(english[b.key])-len(english[a.key]), cmp.Compare(a.key, b.key))
 	})
 	return list
-}
+})
 
 // Detail translates a stored detail. Unknown parts stay English.
 func (l *Language) Detail(text string) string {
-	for _, p := range l.details {
+	if l.Code == English {
+		return text
+	}
+	for _, p := range detailPatterns() {
 		if m := p.english.FindStringSubmatch(text); m != nil {
 			var args []any
 			for _, value := range m[1:] {
@@ -72,8 +78,7 @@ func joinParts(original, first, separator, second string) string {
 func cureIn(detail string) string {
 	for rest, more := detail, true; more; _, rest, more = strings.Cut(rest, "; ") {
 		part, _, _ := strings.Cut(rest, "; ")
-		// Only a language other than English has patterns.
-		if slices.ContainsFunc(Languages()["zh"].details, func(p detailPattern) bool {
+		if slices.ContainsFunc(detailPatterns(), func(p detailPattern) bool {
 			return strings.HasPrefix(p.key, "detail.cure.") && p.english.MatchString(part)
 		}) {
 			return rest

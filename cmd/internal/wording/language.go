@@ -45,8 +45,7 @@ type Language struct {
 	Code      string // "en" or "zh"
 	words     map[string]string
 	apiErrors map[string]string // translations of phrases in the admin API's errors
-	details   []detailPattern
-	console   bool // see ForConsole
+	console   bool              // see ForConsole
 }
 
 // For returns the language with the code "en" or "zh".
@@ -68,9 +67,6 @@ var Languages = sync.OnceValue(func() map[string]*Language {
 			if strings.HasPrefix(key, "api_error.") {
 				l.apiErrors[pair[0]] = pair[i]
 			}
-		}
-		if code != English {
-			l.details = detailPatterns(pairs)
 		}
 		languages[code] = l
 	}

@@ -27,7 +27,7 @@ func TestTranslatedErrorPhrasesExistInTheSource(t *testing.T) {
 			t.Errorf("the Go sources do not contain the error phrase %q; update words/api_errors.yaml", phrase)
 		}
 	}
-	for _, p := range w.details {
+	for _, p := range detailPatterns() {
 		for _, phrase := range placeholder.Split(wordingFor(t, "en").Text(p.key), -1) {
 			if !bytes.Contains(source, []byte(phrase)) {
 				t.Errorf("the Go sources do not contain the error phrase %q; update words/details.yaml", phrase)

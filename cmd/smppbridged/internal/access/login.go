@@ -60,7 +60,7 @@ func (g *Guard) auditFailure(r *http.Request, name string) {
 
 // verify checks a user's password. It returns the stored hash that the password matched.
 func (g *Guard) verify(r *http.Request, name, password string) (string, error) {
-	if !validName.MatchString(name) {
+	if !validName(name) {
 		return "", errPassword
 	}
 	t, err := g.latest(r)
@@ -110,7 +110,7 @@ func (g *Guard) ExternalLoginFailed(r *http.Request, name string) {
 // must be printable, and must not have the form of a local user's name.
 func validExternalName(name string) bool {
 	unprintable := strings.ContainsFunc(name, func(c rune) bool { return !unicode.IsPrint(c) })
-	return name != "" && name[0] != '[' && len(name) <= maxExternalName && !unprintable && !validName.MatchString(name)
+	return name != "" && name[0] != '[' && len(name) <= maxExternalName && !unprintable && !validName(name)
 }
 
 // issue stores a new login token and sends it in a cookie. If the function "check" returns an

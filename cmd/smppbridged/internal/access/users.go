@@ -6,12 +6,21 @@ import (
 	"net/http"
 	"regexp"
 	"time"
+	"unicode/utf8"
 
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/policytext"
 )
 
-var validName = regexp.MustCompile(`^[\pL\pN][\pL\pN._@-]{0,63}$`)
+const maxName = 64 // maximum length of a local user's name, in characters
+
+// nameShape leaves the length to validName, because a count would copy the Unicode tables for each
+// repetition.
+var nameShape = regexp.MustCompile(`^[\pL\pN][\pL\pN._@-]*$`)
+
+func validName(name string) bool {
+	return utf8.RuneCountInString(name) <= maxName && nameShape.MatchString(name)
+}
 
 // AdmitSecrets must accept each request about logins or users before its body is read. Such a
 // request or its response can hold a password or token.
@@ -46,7 +55,7 @@ func listOf(t *table, err error) (out adminapi.Users, _ error) {
 
 // AddUser serves [adminapi.AddUser].
 func (g *Guard) AddUser(r Request, req adminapi.UserRequest) (out adminapi.User, err error) {
-	if !validName.MatchString(req.Name) {
+	if !validName(req.Name) {
 		return out, adminapi.Refuse(http.StatusBadRequest, "the name must have 1 to 64 letters, digits or the characters ._@-, and begin with a letter or digit")
 	}
 	if _, err := adminapi.ParseRole(req.Role); err != nil {
