@@ -12,12 +12,15 @@ import (
 const (
 	// minGrowth is how far the heap may grow between two collections at least, within the
 	// percentages below. With less, the collector's fixed costs show at full load.
-	minGrowth = 96 << 20
+	minGrowth = 64 << 20
 	// A collection costs as much as the memory with pointers that it must read. Records of limits
-	// have none, but binds and opt-outs do. The first cheapScan bytes cost little. For each
-	// further byte, the heap may grow by growthPerScanned bytes.
-	cheapScan        = 72 << 20
-	growthPerScanned = 7
+	// have none, but binds and opt-outs do. The first cheapScan bytes cost little, so they allow
+	// growthPerCheap bytes of growth each, up to maxCheapGrowth. Each further byte allows
+	// growthPerCostly bytes.
+	cheapScan       = 72 << 20
+	growthPerCheap  = 2
+	maxCheapGrowth  = 96 << 20
+	growthPerCostly = 7
 
 	minGCPercent = 25
 	maxGCPercent = 300
@@ -30,7 +33,7 @@ const (
 // leaves alone what the operator has set with GOGC or GOMEMLIMIT.
 func TuneCollector() {
 	if os.Getenv("GOGC") == "" {
-		paceCollector(0)
+		paceCollector(pace{})
 	}
 	if os.Getenv("GOMEMLIMIT") == "" {
 		// An error means that there is no cgroup, or that it has no limit.
@@ -40,22 +43,35 @@ func TuneCollector() {
 	}
 }
 
+// A pace holds the live heap after a collection, and the percentage that was chosen for it.
+type pace struct {
+	live    uint64
+	percent int
+}
+
 // paceCollector adapts the percentage to the heap, now and after each collection. Only then does the
 // runtime's figure for memory with pointers include no garbage.
-func paceCollector(was int) {
+func paceCollector(last pace) {
 	samples := []metrics.Sample{{Name: "/gc/heap/live:bytes"}, {Name: "/gc/scan/stack:bytes"}, {Name: "/gc/scan/total:bytes"}}
 	metrics.Read(samples)
 	live := samples[0].Value.Uint64() + samples[1].Value.Uint64()
-	percent := gcPercent(live, samples[2].Value.Uint64())
-	if percent != was {
+	percent := gcPercent(live, last.live, samples[2].Value.Uint64())
+	if percent != last.percent {
 		debug.SetGCPercent(percent)
 	}
-	runtime.AddCleanup(new(*byte), paceCollector, percent) // The next collection frees this object.
+	runtime.AddCleanup(new(*byte), paceCollector, pace{live, percent}) // The next collection frees this object.
 }
 
-func gcPercent(live, scanned uint64) int {
+// gcPercent returns the heap's allowed growth as a percentage of the live heap. The upper bound follows
+// the smaller of the last two live sizes, so that it does not multiply a brief allocation, such as the
+// 19 MiB of a password check.
+func gcPercent(live, lastLive, scanned uint64) int {
+	if live == 0 || lastLive == 0 { // There have not been two collections yet.
+		return maxGCPercent
+	}
+	cheapGrowth := min(growthPerCheap*scanned, maxCheapGrowth)
 	costly := max(scanned, cheapScan) - cheapScan
-	growth := max(minGrowth, growthPerScanned*costly)
-	percent := 100 * growth / max(live, 1)
-	return int(min(max(percent, minGCPercent), maxGCPercent))
+	growth := max(minGrowth, cheapGrowth, growthPerCostly*costly)
+	growth = min(growth, min(live, lastLive)*maxGCPercent/100)
+	return int(max(100*growth/live, minGCPercent))
 }
