@@ -6,7 +6,8 @@
 # single runs vary. A lost session, response or receipt ends the script with an error.
 #
 # Read from the environment:
-#   OLD             a checkout of another version: bench_old.sh compares it with this one, and nothing else is measured
+#   OLD             a checkout of another version, or a folder with its programs: bench_old.sh compares it
+#                   with this one, and nothing else is measured
 #   BENCH_PARTS     parts to measure (defaults clients accepts latency http end-to-end sustained search opt-outs
 #                   snapshot away failover); the further part slow-disk needs strace
 #   BENCH_RUNS      runs of each measurement (3)
@@ -357,13 +358,18 @@ note_memory() {
 	megabytes VmRSS >>"$work/$1.idle_mb"
 }
 
-# opt_outs measures the memory of a node without opt-outs, after their import, and after a restart.
-opt_outs() {
+# import_opt_outs imports a list of opt-outs into the node at the first admin address.
+import_opt_outs() {
 	seq 13900000000 $((13900000000 + opt_out_count - 1)) >"$work/opt-outs.txt"
-	start_node --http "$(http_of 1)"
-	note_memory empty
 	"$nodes/smppctl" optout import --http "$(http_of 1)" --account test "$work/opt-outs.txt" >"$work/import.log" 2>&1 ||
 		fail "smppctl optout import failed"
+}
+
+# opt_outs measures the memory of a node without opt-outs, after their import, and after a restart.
+opt_outs() {
+	start_node --http "$(http_of 1)"
+	note_memory empty
+	import_opt_outs
 	note_memory imported
 	stop_server
 	resume_node

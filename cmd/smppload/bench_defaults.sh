@@ -124,19 +124,26 @@ cost_of_codes() {
 	stop_cluster
 }
 
+# clients compares the API clients in pairs of adjacent runs, because the host's speed drifts by more than
+# their difference.
 clients() {
-	local client
+	local client order run
 	echo "API clients: $runs runs of $seconds s each" >&2
-	for _ in $(seq "$runs"); do
-		for client in sdk built-in; do
+	for run in $(seq "$runs"); do
+		order='sdk built-in'
+		[ $((run % 2)) = 1 ] || order='built-in sdk'
+		for client in $order; do
 			cost_of_codes
 		done
+		echo $((100 * $(last sdk code_us) / $(last built-in code_us))) >>"$work/sdk.percent_of_built_in"
 	done
 }
 
 print_clients() {
 	echo "A code at 400/s, with default settings and a report queue: $(median sdk code_us) us of the node's CPU time" \
 		"($(spread sdk code_us)), or $(median built-in code_us) us ($(spread built-in code_us)) with the built-in client."
+	echo "In adjacent runs, the SDK takes $(median sdk percent_of_built_in)% ($(spread sdk percent_of_built_in))" \
+		"of the CPU time with the built-in client."
 }
 
 defaults() {

@@ -1,6 +1,7 @@
 # bench.sh sources this file to compare two builds.
 #
 #   make bench OLD=../released
+#   BENCH_PARTS=footprint BENCH_RUNS=3 OLD=bin/released/COMMIT cmd/smppload/bench.sh
 #
 # The builds run in turn, each time with new data, under the load generator of this checkout. These variables
 # of bench.sh apply, some with other defaults:
@@ -10,13 +11,17 @@
 #   BENCH_RATE      messages per second for latency, one node (10000)
 #   BENCH_3RATE     the same for three nodes (10000)
 #   BENCH_CODES     one-time codes of the end-to-end run with one call per message (15000)
-#   BENCH_PARTS     parts to measure (search sustained memory end-to-end); "memory" is measured once
+#   BENCH_PARTS     parts to measure (search sustained memory end-to-end); "memory" is measured once;
+#                   the further part footprint (bench_footprint.sh) needs 0.13.0 or later
 #   BENCH_SUSTAINED_SECONDS  minimum length of the sustained run (0: one list)
-#   BENCH_SUSTAINED, BENCH_SEARCH_RATE, BENCH_SEARCH_AFTER, BENCH_MESSAGES, BENCH_PORT, BENCH_DIR, BENCH_STOLEN
+#   BENCH_SUSTAINED, BENCH_SEARCH_RATE, BENCH_SEARCH_AFTER, BENCH_MESSAGES, BENCH_OPT_OUTS, BENCH_PORT, BENCH_DIR,
+#   BENCH_STOLEN
+
+. cmd/smppload/bench_footprint.sh
 
 default_parts='search sustained memory end-to-end'
 parts=${BENCH_PARTS:-$default_parts}
-check_parts "$default_parts"
+check_parts "$default_parts footprint"
 client=built-in # Older builds do not use the SDK in `smppbridged dev`.
 runs=${BENCH_RUNS:-5}
 seconds=${BENCH_SECONDS:-2}
@@ -94,12 +99,22 @@ memory() {
 	echo "BenchmarkMemory 1 $(megabytes VmHWM) peak-megabytes $(megabytes VmRSS) resident-megabytes" >>"$work/$build.txt"
 }
 
-[ -e "$old/go.mod" ] || fail "OLD: $old is not a checkout; make one with: git worktree add $old VERSION"
-echo "building $old" >&2
+# needs_benchstat reports whether a selected part writes its figures for benchstat.
+needs_benchstat() { wanted search || wanted sustained || wanted memory || wanted end-to-end; }
+
 mkdir "$work/old-bin" # not in OLD's own folder: its bin/ may be in use
-(cd "$old" && CGO_ENABLED=0 go build -trimpath -o "$work/old-bin/" ./cmd/smppbridged ./cmd/smppctl) || fail "OLD: $old does not build"
+if [ -e "$old/go.mod" ]; then
+	echo "building $old" >&2
+	(cd "$old" && CGO_ENABLED=0 go build -trimpath -o "$work/old-bin/" ./cmd/smppbridged ./cmd/smppctl) || fail "OLD: $old does not build"
+elif [ -x "$old/smppbridged" ]; then
+	ln -s "$old/smppbridged" "$old/smppctl" "$work/old-bin/"
+else
+	fail "OLD: $old has neither a checkout nor programs; make a checkout with: git worktree add $old VERSION"
+fi
 cp "$bin/smppload" "$work/old-bin/"
-benchstat=$(go tool -n benchstat) # built now, so that an error shows before the runs
+if needs_benchstat; then
+	benchstat=$(go tool -n benchstat) # built now, so that an error shows before the runs
+fi
 
 for run in $(seq "$runs"); do
 	order='old new'
@@ -108,6 +123,7 @@ for run in $(seq "$runs"); do
 		echo "run $run of $runs, $build build" >&2
 		nodes=$bin
 		[ "$build" = new ] || nodes=$work/old-bin
+		if wanted footprint; then footprint; fi
 		if wanted search; then searches; fi
 		if wanted sustained; then with_import; fi
 		if wanted memory && [ "$run" = 1 ]; then after_a_day; fi
@@ -133,6 +149,11 @@ cat <<END
 
 old: $old
 $(nproc) processors shared with the load generator, $(uname -sr), $(stat -f -c %T "$work"); medians of $runs runs
+END
+if wanted footprint; then print_footprint; fi
+needs_benchstat || return 0
+cat <<END
+
 A percentage is a difference beyond the noise of the runs (Mann-Whitney test, p < 0.01); ~ is none.
 
 END

@@ -1,0 +1,108 @@
+# bench_old.sh sources this file for the part "footprint", which compares the memory of two builds and its
+# price in CPU time. It runs `smppbridged dev` as it comes, with 10 binds, window 50 and receipts.
+
+low_rate=300
+low_rate_seconds=15
+full_load_messages=${BENCH_MESSAGES:-100000} # A count, because the simulator in the node remembers each message.
+idle_bind_count=5000
+settle_seconds=4 # After this time, an idle node has released its free memory.
+
+# footprint measures each scenario on a new node of $build.
+footprint() {
+	local client=sdk
+	local mode=(--binds 10 --window 50 --registered --receipts-within 10m)
+	footprint_under_load low --rate "$low_rate" --duration "${low_rate_seconds}s"
+	footprint_under_load full --messages "$full_load_messages" --duration 0
+	footprint_of_binds
+	footprint_of_opt_outs
+}
+
+# note_footprint SCENARIO records the node's resident memory now, and its peak so far.
+note_footprint() {
+	megabytes VmRSS >>"$work/$build-$1.resident_mb"
+	megabytes VmHWM >>"$work/$build-$1.peak_mb"
+}
+
+# note_cpu SCENARIO TICKS COUNT records the node's CPU time since TICKS, divided by COUNT.
+note_cpu() {
+	echo $((1000000 * ($(node_ticks) - $2) / $(getconf CLK_TCK) / $3)) >>"$work/$build-$1.node_us"
+}
+
+# footprint_under_load SCENARIO FLAG... reads the memory as the last receipt arrives, before the node is idle.
+# It has no warm-up, because the password check of the first bind belongs to a node's memory.
+footprint_under_load() {
+	start_node
+	anew=yes load "$build-$1" "${@:2}"
+	note_footprint "$1"
+	note_cpu "$1" "$ticks_before" "$(sum_of received <"$work/run.json")"
+	stop_server
+}
+
+footprint_of_binds() {
+	local ticks
+	start_node --http "$(http_of 1)"
+	"$nodes/smppctl" policy show --http "$(http_of 1)" | sed 's/binds: 100,/binds: 10000,/' >"$work/policy.yaml"
+	"$nodes/smppctl" policy apply --http "$(http_of 1)" --yes "$work/policy.yaml" >"$work/apply.log" 2>&1 ||
+		fail "smppctl policy apply failed"
+	ticks=$(node_ticks)
+	: >"$work/binds.log" # remove the previous run's "bound" before the child starts
+	"$bin/smppload" --addr "$addr" --idle "$idle_bind_count" >>"$work/binds.log" 2>&1 &
+	pids[1]=$!
+	await 60 grep -q '^bound ' "$work/binds.log"
+	sleep "$settle_seconds"
+	note_footprint binds
+	kill -INT "${pids[1]}"
+	wait "${pids[1]}" || fail "idle binds were lost"
+	unset 'pids[1]'
+	note_cpu binds "$ticks" "$idle_bind_count"
+	stop_server
+}
+
+footprint_of_opt_outs() {
+	local began ticks
+	start_node --http "$(http_of 1)"
+	began=$(date +%s%3N)
+	ticks=$(node_ticks)
+	import_opt_outs
+	echo $(($(date +%s%3N) - began)) >>"$work/$build-import.ms"
+	note_cpu import "$ticks" $((opt_out_count / 1000))
+	sleep "$settle_seconds"
+	note_footprint import
+	stop_server
+
+	began=$(date +%s%3N)
+	resume_node
+	echo $(($(date +%s%3N) - began)) >>"$work/$build-restart.ms"
+	note_footprint restart
+	stop_server
+}
+
+print_footprint() {
+	echo
+	echo "| footprint                                  |  old median (range) |  new median (range) | new/old |"
+	echo "| ------------------------------------------ | ------------------: | ------------------: | ------: |"
+	ratio_row "$low_rate/s: resident MB" low resident_mb
+	ratio_row "  peak MB" low peak_mb
+	ratio_row "  CPU us per message" low node_us
+	ratio_row "  submit_sm_resp p99 ms" low p99_ms
+	ratio_row "full load: resident MB" full resident_mb
+	ratio_row "  peak MB" full peak_mb
+	ratio_row "  CPU us per message" full node_us
+	ratio_row "  receipts/s" full completed_per_second
+	ratio_row "$idle_bind_count idle binds: resident MB" binds resident_mb
+	ratio_row "  peak MB" binds peak_mb
+	ratio_row "  CPU us per bind" binds node_us
+	ratio_row "import of $opt_out_count opt-outs: peak MB" import peak_mb
+	ratio_row "  resident MB afterwards" import resident_mb
+	ratio_row "  CPU us per 1000 numbers" import node_us
+	ratio_row "  duration ms" import ms
+	ratio_row "restart with those opt-outs: peak MB" restart peak_mb
+	ratio_row "  duration ms" restart ms
+}
+
+# ratio_row TEXT SCENARIO FIELD prints the medians and ranges of both builds, and the ratio of the medians.
+ratio_row() {
+	awk -v text="$1" -v old="$(median "old-$2" "$3")" -v old_range="$(spread "old-$2" "$3")" \
+		-v new="$(median "new-$2" "$3")" -v new_range="$(spread "new-$2" "$3")" \
+		'BEGIN { printf "| %-42s | %5.0f %13s | %5.0f %13s | %7.2f |\n", text, old, "(" old_range ")", new, "(" new_range ")", new / old }'
+}
