@@ -59,7 +59,11 @@ func TestBackupKeepsSixSnapshotsAndAllOtherFiles(t *testing.T) {
 
 func TestEmptiedNodeReplacesNoBackup(t *testing.T) {
 	t.Parallel()
-	for want, config := range map[string]string{"has backups of cluster": "", "which is behind": "  cluster_id: sms\n"} {
+	for want, config := range map[string]string{
+		"has backups of cluster": "",
+		"with the same id":       "  cluster_id: sms\n",
+		"which is behind":        "  cluster_id: sms\njournal: {enabled: false}\n",
+	} {
 		t.Run(want, func(t *testing.T) {
 			t.Parallel()
 			n, dir := startNode(t, config), t.TempDir()
@@ -78,6 +82,26 @@ func TestEmptiedNodeReplacesNoBackup(t *testing.T) {
 				t.Errorf("the refused backup counts, or changed\n%s\nto\n%s", before, after)
 			}
 		})
+	}
+}
+
+func TestRecoveredNodeContinuesItsFolder(t *testing.T) {
+	t.Parallel()
+	n, dir := startNode(t, ""), t.TempDir()
+	n.submit()
+	n.smppctl("backup", dir)
+	first := snapshots(t, dir)[0]
+	n.smppctl("backup", dir)
+	n.kill()
+	recovery := exec.Command(daemontest.Program(t, "smppbridged"), "recover", "--config", n.config(), "--backup", dir+"/"+first.Name(), "--replace", "--yes")
+	if out, err := recovery.CombinedOutput(); err != nil {
+		t.Fatalf("recover: %v\n%s", err, out)
+	}
+	n.launch()
+	n.await("status", "--ready")
+	n.smppctl("backup", dir)
+	if list := snapshots(t, dir); len(list) != 3 || list[2].Epoch != 2 {
+		t.Errorf("got %v, want a third snapshot of epoch 2", list)
 	}
 }
 

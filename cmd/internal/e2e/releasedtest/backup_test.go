@@ -45,7 +45,7 @@ func TestBackupDuringAnUpgrade(t *testing.T) {
 
 	// The old leader commits the record, and continues to work.
 	backUp(member)
-	if status := member.admin("GET", "/v1/status", ""); !strings.Contains(status, `"scheduled":true`) {
+	if status := member.admin("GET", "/v1/status", ""); !strings.Contains(status, `"scheduled": true`) {
 		t.Errorf("the backup of the new node is not recorded: %s", status)
 	}
 	s.wantEachSentOnce()

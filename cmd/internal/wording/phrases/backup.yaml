@@ -17,6 +17,7 @@
 'another backup is writing to %s: try again when it is done': '另一个备份正在写入 %s：请等它结束后重试'
 '%s has the node''s own files: choose another folder': '%s 存放着节点自己的文件：请换一个目录'
 '%s has backups of cluster %s, but this node belongs to cluster %s. If the node has lost its data, restore it (smppbridged recover --help); otherwise, choose another folder': '%s 中是集群 %s 的备份，而本节点属于集群 %s。如果节点丢失了数据，请先恢复（smppbridged recover --help）；否则请换一个目录'
+'%s has backups of an earlier cluster with the same id %s. If the node has lost its data, restore it (smppbridged recover --help); otherwise, choose another folder': '%s 中是此前另一个集群的备份，它的 ID 也是 %s。如果节点丢失了数据，请先恢复（smppbridged recover --help）；否则请换一个目录'
 'the node is at epoch %d, log entry %d, which is behind %s. If the node has lost its data, restore it (smppbridged recover --help); otherwise, choose another folder': '节点处于 epoch %d、第 %d 条日志，落后于 %s。如果节点丢失了数据，请先恢复（smppbridged recover --help）；否则请换一个目录'
 '%s is on the node''s own disk, which has %d MiB free. The backup needs %d MiB and must leave 1 GiB: free some space, or use another disk': '%s 与节点数据在同一块磁盘上，剩余 %d MiB。备份需要 %d MiB，且必须留出 1 GiB：请清理空间或换一块磁盘'
 '%s is on the node''s own disk, so one failure can destroy both; copy it to another machine': '%s 与节点数据在同一块磁盘上，一次故障就可能两者全丢；请把它复制到另一台机器'

@@ -1,6 +1,7 @@
 package backupcmd
 
 import (
+	"encoding/json"
 	"errors"
 	"io/fs"
 	"os"
@@ -20,6 +21,7 @@ const (
 	keptSnapshots = 6
 	ownDiskMargin = 1 << 30 // bytes that a backup must leave free on the node's disk
 	mebibyte      = 1 << 20
+	inventoryName = "inventory.json" // in the copy of the journal
 )
 
 // lockFolder keeps other backups out of dir. It never creates dir, whose disk may not be mounted.
@@ -56,7 +58,7 @@ func (b *backup) prepareFolder() error {
 		return err
 	}
 	// The journal's backup deletes the parts of its days itself.
-	return removeParts(filepath.Join(b.dir, backupdir.JournalName), func(name string) bool { return name == "inventory.json" })
+	return removeParts(filepath.Join(b.dir, backupdir.JournalName), func(name string) bool { return name == inventoryName })
 }
 
 func removeParts(dir string, isOurs func(finalName string) bool) error {
@@ -86,7 +88,25 @@ func (b *backup) ownSnapshots() ([]backupdir.Snapshot, error) {
 				"If the node has lost its data, restore it (smppbridged recover --help); otherwise, choose another folder", b.dir, id, b.cluster.ClusterID)
 		}
 	}
+	isRecreated := len(snapshots) > 0 && b.cluster.Epoch == 1 && b.hasJournalOfOtherLineage()
+	if isRecreated {
+		return nil, textfile.Errorf("%s has backups of an earlier cluster with the same id %s. "+
+			"If the node has lost its data, restore it (smppbridged recover --help); otherwise, choose another folder", b.dir, b.cluster.ClusterID)
+	}
 	return snapshots, nil
+}
+
+// hasJournalOfOtherLineage recognises a new cluster that got the old id from cluster.cluster_id, and
+// whose index would overtake the folder's one day. A recovery changes the lineage too, but also the epoch.
+func (b *backup) hasJournalOfOtherLineage() bool {
+	var inventory journal.Inventory
+	text, err := os.ReadFile(filepath.Join(b.dir, backupdir.JournalName, inventoryName))
+	if err != nil || json.Unmarshal(text, &inventory) != nil {
+		return false
+	}
+	lineage := inventory.Position.Lineage
+	isKnown := strings.Trim(lineage, "0") != ""
+	return isKnown && !strings.HasPrefix(lineage, b.cluster.Lineage)
 }
 
 func (b *backup) checkNotBehind(next backupdir.Snapshot, earlier []backupdir.Snapshot) error {
