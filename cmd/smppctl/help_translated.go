@@ -101,6 +101,9 @@ func (p helpPage) printFlags(heading string, flags *pflag.FlagSet) {
 			short = "-" + f.Shorthand + ","
 		}
 		value, usage := pflag.UnquoteUsage(f)
+		if f.NoOptDefVal != "" { // The flag needs no value.
+			value = ""
+		}
 		if f.Name == "help" { // Cobra's sentence differs for each command.
 			usage = "show this help"
 		}

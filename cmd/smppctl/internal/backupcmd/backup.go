@@ -158,7 +158,9 @@ func (b *backup) run(ctx context.Context, dir string) (err error) {
 		}
 	}
 	b.record(ctx, stale)
-	b.say(b.sprintf("The backup in %s is complete.", b.dir))
+	if b.config != nil {
+		b.say(b.sprintf("The backup in %s is complete.", b.dir))
+	}
 	return nil
 }
 
