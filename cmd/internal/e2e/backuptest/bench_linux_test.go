@@ -16,7 +16,11 @@ import (
 
 // BenchmarkBackup measures a client's submits and the node's memory during a backup. The smaller
 // state shows whether the memory grows with the size.
+//
+// MB-peak is the node's own memory. MB-resident adds the page cache of state.db, which the check of
+// its structure maps for a moment, and which the kernel can reclaim.
 func BenchmarkBackup(b *testing.B) {
+	b.Setenv("GOGC", "") // The node sets its own default.
 	n := startNode(b, "")
 	n.smppctl("pause", "route", "main")
 	for _, megabytes := range []int64{250, 1000} {
@@ -42,7 +46,8 @@ func measure(b *testing.B, n *node) {
 	size := n.status().Store.FileSize
 	proc := fmt.Sprint("/proc/", n.process.Process.Pid)
 	must(b, os.WriteFile(proc+"/clear_refs", []byte("5"), 0)) // This resets VmHWM.
-	before := memory(b, proc, "VmRSS:")
+	before := memory(b, proc, "RssAnon:")
+	peak := before
 	var waits []time.Duration
 	for b.Loop() {
 		backup := n.command("backup", b.TempDir())
@@ -55,14 +60,15 @@ func measure(b *testing.B, n *node) {
 				b.Fatalf("status of a submit during the backup = %v", header.Status)
 			}
 			waits = append(waits, time.Since(began))
+			peak = max(peak, memory(b, proc, "RssAnon:"))
 		}
 		must(b, <-done)
 	}
 	slices.Sort(waits)
-	peak := memory(b, proc, "VmHWM:")
 	b.ReportMetric(float64(size)/1e6, "MB-state")
 	b.ReportMetric(peak, "MB-peak")
 	b.ReportMetric(peak-before, "MB-more")
+	b.ReportMetric(memory(b, proc, "VmHWM:"), "MB-resident")
 	b.ReportMetric(float64(len(waits)), "submits")
 	b.ReportMetric(waits[len(waits)*99/100].Seconds()*1000, "ms-p99")
 	b.ReportMetric(waits[len(waits)-1].Seconds()*1000, "ms-slowest")
