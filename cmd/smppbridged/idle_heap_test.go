@@ -11,7 +11,7 @@ import (
 )
 
 // idleHeapBudget limits the live heap of a new, idle node. Under load, the collector lets the heap grow to
-// four times its live size, so each megabyte here costs four of resident memory.
+// three times its live size, so each megabyte here costs three of resident memory.
 const idleHeapBudget = 9 << 20
 
 func TestIdleHeapStaysWithinItsBudget(t *testing.T) {

@@ -22,8 +22,9 @@ const (
 	maxCheapGrowth  = 96 << 20
 	growthPerCostly = 7
 
-	minGCPercent = 25
-	maxGCPercent = 300
+	minGCPercent   = 25
+	cheapGCPercent = 200 // the maximum while collections cost little
+	maxGCPercent   = 300
 
 	// limitPercent is Go's share of a cgroup's memory. SQLite, sockets and dirty pages need the rest.
 	limitPercent = 80
@@ -62,16 +63,18 @@ func paceCollector(last pace) {
 	runtime.AddCleanup(new(*byte), paceCollector, pace{live, percent}) // The next collection frees this object.
 }
 
-// gcPercent returns the heap's allowed growth as a percentage of the live heap. The upper bound follows
-// the smaller of the last two live sizes, so that it does not multiply a brief allocation, such as the
+// gcPercent returns the heap's allowed growth as a percentage of the live heap. The upper bounds follow
+// the smaller of the last two live sizes, so that they do not multiply a brief allocation, such as the
 // 19 MiB of a password check.
 func gcPercent(live, lastLive, scanned uint64) int {
-	if live == 0 || lastLive == 0 { // There have not been two collections yet.
-		return maxGCPercent
+	lasting := min(live, lastLive)
+	if lasting == 0 { // There have not been two collections yet.
+		return cheapGCPercent
 	}
-	cheapGrowth := min(growthPerCheap*scanned, maxCheapGrowth)
+	cheapGrowth := min(max(growthPerCheap*scanned, minGrowth), maxCheapGrowth)
+	cheapGrowth = min(cheapGrowth, lasting*cheapGCPercent/100)
 	costly := max(scanned, cheapScan) - cheapScan
-	growth := max(minGrowth, cheapGrowth, growthPerCostly*costly)
-	growth = min(growth, min(live, lastLive)*maxGCPercent/100)
-	return int(max(100*growth/live, minGCPercent))
+	costlyGrowth := min(growthPerCostly*costly, lasting*maxGCPercent/100)
+	percent := 100 * max(cheapGrowth, costlyGrowth) / live
+	return int(max(percent, minGCPercent))
 }

@@ -14,19 +14,20 @@ func TestGCPercent(t *testing.T) {
 		liveMiB, lastLiveMiB, scannedMiB uint64
 		want                             int
 	}{
-		{"before the first collection", 0, 0, 0, 300},
-		{"after the first collection", 4, 0, 2, 300},
-		{"small heap", 20, 20, 10, 300},
-		{"during a password check", 24, 6, 4, 75},
-		{"after a password check", 6, 24, 4, 300},
+		{"before the first collection", 0, 0, 0, 200},
+		{"after the first collection", 4, 0, 2, 200},
+		{"small heap", 20, 20, 10, 200},
+		{"during a password check", 24, 6, 4, 50},
+		{"after a password check", 6, 24, 4, 200},
 		{"during a very costly password check", 262, 6, 4, 25},
-		{"full load", 32, 32, 20, 200},
+		{"full load", 40, 40, 20, 160},
 		{"records of limits", 128, 128, 10, 50},
 		{"some opt-outs", 80, 80, 40, 100},
 		{"more opt-outs", 96, 96, 70, 100},
 		{"very many records", 2000, 2000, 10, 25},
 		{"records and some binds", 700, 700, 122, 50},
 		{"50,000 binds", 575, 575, 340, 300},
+		{"while those binds arrive", 600, 300, 340, 150},
 	} {
 		if got := gcPercent(tt.liveMiB<<20, tt.lastLiveMiB<<20, tt.scannedMiB<<20); got != tt.want {
 			t.Errorf("%s: gcPercent = %d, want %d", tt.name, got, tt.want)
@@ -54,7 +55,7 @@ func TestTuneCollector(t *testing.T) {
 		records := make([]byte, 8*minGrowth) // never written, so it takes no memory
 		awaitPercent(minGCPercent)
 		runtime.KeepAlive(records)
-		awaitPercent(maxGCPercent)
+		awaitPercent(cheapGCPercent)
 	case "operator":
 		TuneCollector()
 		percent, limit := runtimeSetting("/gc/gogc:percent"), runtimeSetting("/gc/gomemlimit:bytes")
