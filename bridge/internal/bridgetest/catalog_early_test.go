@@ -96,3 +96,41 @@ func TestRejectionSyncsItsAccountEarly(t *testing.T) {
 		})
 	}
 }
+
+// Approved templates and signatures are rejected too, so the early syncs must slow down.
+func TestSyncsAfterRejectionsSlowDown(t *testing.T) {
+	for _, tt := range []struct {
+		name    string
+		rejects func(minute int) bool
+		want    []int // the minutes of all syncs, including the regular ones
+	}{
+		{"constant rejections", func(int) bool { return true }, []int{0, 1, 3, 7, 15, 25, 35}},
+		{"a rejection between syncs", func(m int) bool { return m <= 2 }, []int{0, 1, 3, 13, 23, 33}},
+		{"a second incident", func(m int) bool { return m < 8 || m == 20 || m == 21 }, []int{0, 1, 3, 7, 17, 20, 21, 31}},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			inCatalog(t, catalogPolicy, func(t *testing.T, r *rig, s *fakeCatalogs) {
+				r.api.send = rejectingWith("032")
+				s.since()
+				var got []int
+				for minute := range 40 {
+					if tt.rejects(minute) {
+						esme := r.bind("one", smpp.Transmitter)
+						esme.accepted("知甲")
+						esme.Close()
+					}
+					pass(2 * time.Second)
+					r.jump(1, 56*time.Second) // which takes two seconds more
+					for _, route := range s.since() {
+						if route == "a1" {
+							got = append(got, minute)
+						}
+					}
+				}
+				if !slices.Equal(got, tt.want) {
+					t.Errorf("minutes of the syncs = %v, want %v", got, tt.want)
+				}
+			})
+		})
+	}
+}
