@@ -17,7 +17,6 @@ import (
 	"smppbridge/bridge/deadnumbers"
 	"smppbridge/bridge/delivery"
 	"smppbridge/bridge/dispatch"
-	"smppbridge/bridge/internal/earlysync"
 	"smppbridge/bridge/internal/handset"
 	"smppbridge/bridge/internal/keptlist"
 	"smppbridge/bridge/internal/liveness"
@@ -134,7 +133,6 @@ type Bridge struct {
 	outcomes   *outcome.Outcomes
 	secondWay  *secondway.Watcher
 	catalogs   *catalog.Accounts
-	rejections *earlysync.Watcher
 	quality    *quality.Controller
 	dead       *deadnumbers.Recorder
 	streaks    *streak.Counts
@@ -150,10 +148,10 @@ func New(cfg Config) (*Bridge, error) {
 	cfg.setDefaults()
 	b := &Bridge{cfg: cfg, state: state.NewNode(state.Options{ID: cfg.NodeID, Log: cfg.Log, Now: cfg.Now, Steady: cfg.Steady, Store: cfg.Store,
 		Cluster: cfg.Cluster, Registerer: cfg.Registerer})}
-	b.rejections = &earlysync.Watcher{Sender: provider.DryRun{Sender: cfg.Sender}}
-	monitor := liveness.NewMonitor(b.rejections, cfg.QuerierOf, cfg.Steady)
+	monitor := liveness.NewMonitor(provider.DryRun{Sender: cfg.Sender}, cfg.QuerierOf, cfg.Steady)
 	b.cfg.Sender = monitor
 	b.catalogs = catalog.NewAccounts(b.state, cfg.Catalog, cfg.Registerer)
+	monitor.Answered = b.catalogs.NoteAnswer
 	b.policy = policy.NewCurrent(b.state, policyHooks(b), cfg.Registerer)
 	b.streaks = streak.In(cfg.Registerer, b.state)
 	monitor.Queried = b.streaks.Queried
@@ -281,7 +279,7 @@ func (b *Bridge) lead(ctx context.Context) error {
 	g.Go(func() error { return b.yieldUnusable(ctx) })
 	g.Go(func() error { return b.Pumping.Lead(ctx) })
 	g.Go(func() error { return b.dead.Lead(ctx) })
-	g.Go(func() error { return b.catalogs.Sync(earlysync.NewContext(ctx, b.rejections), b.policy) })
+	g.Go(func() error { return b.catalogs.Sync(ctx, b.policy) })
 	g.Go(func() error { return b.catalogs.SyncRegistrations(ctx, b.policy) })
 	for _, run := range b.cfg.Leading {
 		g.Go(func() error { return run(ctx) })

@@ -40,6 +40,7 @@ type Accounts struct {
 	known   atomic.Pointer[knownCatalogs]
 
 	refreshing sync.Mutex // keeps operators' requests within the API's rate limit
+	rejecting  sync.Map   // the names of the routes that NoteAnswer has noted since Sync last looked
 }
 
 // knownCatalogs holds the catalogs that this node has read from its store. It is immutable, and

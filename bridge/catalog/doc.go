@@ -50,5 +50,5 @@
 //
 // If a catalog lacks an approval that the policy needs, a new policy or a new leader causes an
 // early sync. While the approval is missing, the interval grows from 10 seconds to "sync.every".
-// A provider's err 031 or 032 also causes an early sync: see package earlysync.
+// A provider's err 031 or 032 also causes an early sync, at intervals that grow from one minute.
 package catalog

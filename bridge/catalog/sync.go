@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"smppbridge/bridge/counterpart"
-	"smppbridge/bridge/internal/earlysync"
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/provider"
 	"smppbridge/bridge/state"
@@ -29,28 +28,53 @@ const syncTimeout = 10 * time.Minute
 // minSyncInterval is the minimum time between a leader's syncs for a missing approval.
 const minSyncInterval = 10 * time.Second
 
+// rejectionSyncInterval is the time between the first two syncs after rejections.
+const rejectionSyncInterval = time.Minute
+
+// These are the errs of a rejected template and a rejected signature.
+const (
+	errTemplate  = "031"
+	errSignature = "032"
+)
+
 // A syncSchedule holds the monotonic times that determine a leader's next syncs.
 type syncSchedule struct {
 	tried         map[string]time.Time // end of each account's last sync attempt
 	policyVersion uint64
-	policySince   time.Time // when this leader first saw policyVersion
-
-	rejections *earlysync.Watcher
-	backoffs   map[string]*earlysync.Backoff // by account
+	policySince   time.Time             // when this leader first saw policyVersion
+	rejected      map[string]rejections // by account
 }
 
-func (s *syncSchedule) backoff(account string) *earlysync.Backoff {
-	if s.backoffs[account] == nil {
-		s.backoffs[account] = &earlysync.Backoff{}
+// rejections is a period in which a provider account rejected templates or signatures. A whole
+// regular interval without any ends it.
+type rejections struct{ first, latest time.Time }
+
+// needSync reports whether an early sync is due. The first is due immediately. Approved templates and
+// signatures are rejected too, so the interval then grows with the period's age at the last attempt.
+func (r rejections) needSync(lastSync, now time.Time, every time.Duration) bool {
+	switch {
+	case !r.latest.After(lastSync):
+		return false
+	case r.first.After(lastSync):
+		return true
 	}
-	return s.backoffs[account]
+	interval := min(lastSync.Sub(r.first)+rejectionSyncInterval, every)
+	return now.Sub(lastSync) >= interval
+}
+
+// NoteAnswer brings the next sync forward if a route's provider has rejected a template or signature.
+// Messages with a withdrawn one fail until the catalog shows the withdrawal, and then wait.
+func (a *Accounts) NoteAnswer(route string, answer provider.Answer) {
+	if answer.Err == errTemplate || answer.Err == errSignature {
+		a.rejecting.Store(route, true)
+	}
 }
 
 // Sync periodically fetches the catalog of each provider account in the policy. A catalog lists
 // the account's templates and SMS signatures. Sync stores the catalogs in the replicated state.
 // It runs on the leader until ctx ends.
 func (a *Accounts) Sync(ctx context.Context, current *policy.Current) error {
-	s := &syncSchedule{tried: map[string]time.Time{}, rejections: earlysync.FromContext(ctx), backoffs: map[string]*earlysync.Backoff{}}
+	s := &syncSchedule{tried: map[string]time.Time{}, rejected: map[string]rejections{}}
 	return state.Every(ctx, state.IdleScanInterval, nil, func() {
 		if pol, ok := current.LoadLatest(); ok && pol.Doc != nil && a.source != nil {
 			a.syncDue(ctx, pol, s)
@@ -67,18 +91,30 @@ func (a *Accounts) syncDue(ctx context.Context, pol *policy.Policy, s *syncSched
 	if s.policyVersion != pol.Version {
 		s.policyVersion, s.policySince = pol.Version, a.node.Steady()
 	}
-	every := pol.Doc.Sync.Every.Std()
-	for _, name := range s.rejections.Take() {
-		if route := pol.Routes[name]; route != nil && route.HasCatalog() {
-			s.backoff(route.Account).Rejected(a.node.Steady(), every)
-		}
-	}
+	a.takeRejections(pol, s)
 	for _, account := range catalogAccounts(pol.Doc) {
 		if ctx.Err() == nil && a.isDue(pol, account, s) {
 			_ = a.syncAccount(ctx, pol.Doc, account) // It logs its error.
 			s.tried[account] = a.node.Steady()
-			s.backoff(account).Synced(every)
 		}
+	}
+}
+
+// takeRejections moves the routes that NoteAnswer has noted into the schedule.
+func (a *Accounts) takeRejections(pol *policy.Policy, s *syncSchedule) {
+	now := a.node.Steady()
+	for name := range a.rejecting.Range {
+		a.rejecting.Delete(name)
+		route := pol.Routes[name.(string)]
+		if route == nil || !route.HasCatalog() {
+			continue
+		}
+		r := s.rejected[route.Account]
+		if now.Sub(r.latest) >= pol.Doc.Sync.Every.Std() {
+			r.first = now
+		}
+		r.latest = now
+		s.rejected[route.Account] = r
 	}
 }
 
@@ -86,7 +122,7 @@ func (a *Accounts) syncDue(ctx context.Context, pol *policy.Policy, s *syncSched
 func (a *Accounts) isDue(pol *policy.Policy, account string, s *syncSchedule) bool {
 	every := pol.Doc.Sync.Every.Std()
 	last, tried := s.tried[account]
-	if s.backoff(account).IsDue(a.node.Steady().Sub(last)) {
+	if s.rejected[account].needSync(last, a.node.Steady(), every) {
 		return true
 	}
 	if pol.Missing[account] != nil {

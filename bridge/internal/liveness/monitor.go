@@ -33,6 +33,8 @@ type Monitor struct {
 	// Queried is told whether a query got an answer, unless that says nothing about sending. Set it
 	// before the first call.
 	Queried func(route string, answered bool)
+	// Answered is told the response to each call. Set it before the first call.
+	Answered func(route string, a provider.Answer)
 
 	sender    provider.Sender
 	querierOf func(route string) provider.Querier
@@ -77,7 +79,10 @@ func NewMonitor(sender provider.Sender, querierOf func(route string) provider.Qu
 	if querierOf == nil {
 		querierOf = func(string) provider.Querier { return nil }
 	}
-	return &Monitor{Queried: func(string, bool) {}, sender: sender, querierOf: querierOf, steady: steady, routes: make(map[string]*history)}
+	return &Monitor{
+		Queried: func(string, bool) {}, Answered: func(string, provider.Answer) {},
+		sender: sender, querierOf: querierOf, steady: steady, routes: make(map[string]*history),
+	}
 }
 
 // of returns a copy of a route's history.
@@ -134,6 +139,7 @@ func (m *Monitor) Send(ctx context.Context, c provider.Call) provider.Answer {
 	before, began := m.of(c.Route), m.steady()
 	m.update(c.Route, func(h *history) { h.calling++ })
 	a := m.sender.Send(ctx, c)
+	m.Answered(c.Route, a)
 	accepted := a.Kind == store.OutcomeAccepted
 	refused := a.Kind == store.OutcomeRejected || a.Account || a.Declined || a.Throttled
 	m.update(c.Route, func(h *history) {
