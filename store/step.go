@@ -89,8 +89,8 @@ type Step struct {
 	Phone    string
 	Class    string // for a long message, also set in StepCall
 	SignName string // for a long message, also set in StepCall
-	// TemplateCode is also set in StepCall. A long message has no template code until its first
-	// API call.
+	// TemplateCode is also set in StepCall. StepEnded has the code of the last API call, which can be
+	// the successor of the accepted template. A long message has no code until its first call.
 	TemplateCode  string
 	PolicyVersion uint64
 	Shape         Shape

@@ -187,7 +187,7 @@ func (r *stepRecorder) endedStep(n Number, raw []byte, status *Status, e *end) S
 	if m := a.member(n); m != nil {
 		s.Attempt, s.Route, s.BizID, s.CalledAt, s.Segments = a.id, a.route, a.bizID, a.begun, m.segments
 		s.Class, s.SignName = cmp.Or(m.class, s.Class), cmp.Or(m.signName, s.SignName)
-		s.TemplateCode = cmp.Or(s.TemplateCode, a.template)
+		s.TemplateCode = cmp.Or(a.template, s.TemplateCode)
 	}
 	return s
 }

@@ -251,6 +251,18 @@ func TestEndedStepIsComplete(t *testing.T) {
 	}
 }
 
+func TestEndedStepHasTheTemplateOfTheCall(t *testing.T) {
+	h := newNamed(t)
+	n := h.accept(message("shop"))[0]
+	h.apply(&Begin{Attempts: []BeginAttempt{{Route: "main", Template: "SMS_2", Charges: -1, Members: []BeginMember{{Number: n, Revision: 1, Charges: -1}}}}})
+	h.finish(Outcome{Attempt: 1, Kind: OutcomeAccepted, BizID: "b^0"})
+	l := h.logSteps(false)
+	h.report(DeliveryReport{Number: n, Attempt: 1, Ending: EndDelivered})
+	if len(l.steps) != 1 || l.steps[0].TemplateCode != "SMS_2" {
+		t.Errorf("steps = %+v, want one with the template SMS_2", l.steps)
+	}
+}
+
 func TestAcceptedStepHasTextsOnlyOnRequest(t *testing.T) {
 	for _, texts := range []bool{false, true} {
 		h, m := newNamed(t), message("shop")

@@ -48,9 +48,9 @@ func NewPrices(s *store.Store) *Prices {
 // that was current when the bridge accepted the message. The dry-run route, which sends
 // nothing, is free.
 //
-// The template of a long message is chosen only when the message is sent. So the template may
-// be newer than the given version. Cost then uses the first later version that has the
-// template.
+// The template of a long message, or a template's successor, is chosen only when the message is
+// sent, and may be newer than the given version. Cost then uses the first later version that has
+// the template.
 //
 // The message journal can ask for a version that the store has not committed yet. Cost then
 // returns an error, and the caller must try again. If the version is permanently lost, for

@@ -3,6 +3,7 @@ package journal
 import (
 	"bytes"
 	"errors"
+	"fmt"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
@@ -248,5 +249,34 @@ func TestStepLinesKeepEveryField(t *testing.T) {
 				t.Errorf("ParseSteps = %+v, want %+v", got, want)
 			}
 		}
+	}
+}
+
+func TestRowNamesTheTemplateThatWasSent(t *testing.T) {
+	accepted := store.Step{Kind: store.StepAccepted, TemplateCode: "old"}
+	call := store.Step{Kind: store.StepCall, TemplateCode: "new", Route: "main"}
+	ended := store.Step{Kind: store.StepEnded, TemplateCode: "new", Route: "main", Ending: store.EndExpired}
+	endedWithoutCall := store.Step{Kind: store.StepEnded, TemplateCode: "old", Ending: store.EndExpired}
+	corrected := store.Step{Kind: store.StepChange, Reason: store.ReasonClock, TemplateCode: "old", OldAcceptedAt: importNoon}
+	replaced := store.Step{Kind: store.StepChange, Reason: store.ReasonReplaced, TemplateCode: "other"}
+	r := newImportRig(t)
+	for i, tt := range []struct {
+		name  string
+		steps []store.Step
+		want  string
+	}{
+		{"no call", []store.Step{accepted, endedWithoutCall}, "old"},
+		{"a call", []store.Step{accepted, call, ended}, "new"},
+		{"the journal missed the call", []store.Step{accepted, ended}, "new"},
+		{"the state forgot the call", []store.Step{accepted, call, endedWithoutCall}, "new"},
+		{"a corrected clock", []store.Step{accepted, call, ended, corrected}, "new"},
+		{"replace_sm after a call", []store.Step{accepted, call, replaced, ended}, "other"},
+		{"a second call", []store.Step{accepted, replaced, {Kind: store.StepCall, TemplateCode: "other", Route: "main"}, call}, "new"},
+	} {
+		for _, s := range tt.steps {
+			s.Number, s.At, s.AcceptedAt = store.Number(i+1), importNoon, importNoon
+			r.feed(s)
+		}
+		r.expect(importNoon, fmt.Sprintf("SELECT template_code FROM messages WHERE number = %d -- %s", i+1, tt.name), tt.want)
 	}
 }

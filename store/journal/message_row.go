@@ -81,7 +81,13 @@ func (r *messageRow) apply(s *store.Step) {
 // describe copies the account, template and similar fields from a step. Later steps can fill in
 // empty fields. For example, the template of a long message first appears in a StepCall.
 func (r *messageRow) describe(s *store.Step) {
-	r.template, r.sign, r.class = cmp.Or(s.TemplateCode, r.template), cmp.Or(s.SignName, r.sign), cmp.Or(s.Class, r.class)
+	// After a call, the other steps may repeat the accepted code, which a successor has replaced.
+	choosesTemplate := s.Kind == store.StepCall || s.Reason == store.ReasonReplaced
+	knowsCall := r.route != "" && r.template != ""
+	if choosesTemplate || !knowsCall {
+		r.template = cmp.Or(s.TemplateCode, r.template)
+	}
+	r.sign, r.class = cmp.Or(s.SignName, r.sign), cmp.Or(s.Class, r.class)
 	if s.Describes() {
 		r.indexed = r.indexed && r.phone == s.Phone
 		r.account, r.phone, r.policy = s.Account, s.Phone, int64(s.PolicyVersion)

@@ -91,6 +91,9 @@ func (m Messages) addSteps(ctx context.Context, q journal.StepsQuery, where brid
 		// The store does not record the template of a long message, so take it from the
 		// journal.
 		answer.Template, answer.Class = cmp.Or(where.Template, t.Template), cmp.Or(where.Class, t.Class)
+		if wasCalled := t.Route != ""; wasCalled { // The call may have used the template's successor.
+			answer.Template = cmp.Or(t.Template, where.Template)
+		}
 	case t.Number == 0, t.Ending == 0 && !errors.Is(stateErr, store.ErrNotFound):
 		return answer, cmp.Or(err, stateErr)
 	default:

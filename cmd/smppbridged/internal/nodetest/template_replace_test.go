@@ -114,6 +114,28 @@ func TestResendFollowsAReplacedTemplate(t *testing.T) {
 	})
 }
 
+func TestJournalNamesTheSuccessorThatWasSent(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		s, user := startTemplateWork(t)
+		user.expect(200, `POST /v1/accounts/otp/settings {"settings":{"keep_texts":"true"}}`, `POST /v1/prices {"prices":{"notice":"0.05"}}`)
+		setApproval(s, "SMS_5", aliyunsim.StatusNotPass)
+		esme := s.Bind("otp", smpp.Transmitter)
+		cancelled := esme.MustSubmit(keptPhone(0), welcomeText)
+		user.expect(200, `POST /v1/cancel {"account":"otp"}`)
+		failed := esme.MustSubmit(keptPhone(1), welcomeText)
+		delivered := esme.MustSubmit(keptPhone(2), welcomeText)
+		s.fault(aliyunsim.Fault{Kind: aliyunsim.FaultReportFail, Code: "MOBILE_NOT_ON_SERVICE", Suffix: keptPhone(1), Count: 1})
+		user.expect(200, addWelcomeTwin, replaceWelcome)
+		wantSMS(s, 2)
+		for id, want := range map[string]string{cancelled: "SMS_5", failed: "SMS_6", delivered: "SMS_6"} {
+			Want(t, "template of "+id, decoded[adminapi.Message](s, "/v1/messages/"+id).Template, want)
+		}
+		Want(t, "templates in the journal", s.JournalColumn("template_code"), "SMS_5,SMS_6,SMS_6")
+		Want(t, "priced messages", s.JournalColumn("cost > 0"), "0,1,1")
+		user.browse(200, "/templates/SMS_6/resend").shows("1 failed message can")
+	})
+}
+
 func TestKeptTextKnowsARepeatUnderAFormerTemplate(t *testing.T) {
 	InFakeTime(t, func(t *testing.T) {
 		s, user := startTemplateWork(t)
