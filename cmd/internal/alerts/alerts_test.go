@@ -160,12 +160,25 @@ func termsOf(c *Condition) []string {
 		}
 		for _, f := range m.Filters {
 			// Prometheus needs no variant for each cause. Package accounterror compares the codes.
-			if namesCause := c.Separate || len(c.Inserts) > 0 && f.Label != "class"; !namesCause {
+			if namesCause := c.Separate || len(c.Inserts) > 0 && f.Label != "class" || isAlternative(f, c.Conditions); !namesCause {
 				terms = append(terms, f.Label, fmt.Sprintf("%q", f.Pattern))
 			}
 		}
 	}
 	return terms
+}
+
+// isAlternative reports whether one of the conditions selects the values of f along with others.
+func isAlternative(f Filter, conditions []*Condition) bool {
+	for _, c := range conditions {
+		for _, wider := range c.Value.Filters {
+			values := strings.Split(wider.Pattern, "|")
+			if wider.Label == f.Label && len(values) > 1 && slices.Contains(values, f.Pattern) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 func TestTemplateWithdrawnNamesTheListCommand(t *testing.T) {

@@ -24,6 +24,10 @@ var templateAlerts = []*Alert{{
 	Cure: SeeTemplates,
 	Ends: WithSuccess, Streak: templateCalls, Symptom: "MessagesWait", Effect: StopsTemplate, Figure: Delivered,
 	Conditions: []*Condition{{
+		// This is a special case of the next condition, which stays whole for members of older releases.
+		Variant: "signature",
+		Value:   increase("bridge_template_results_total", 5, with("error", "032")), Next: "TemplateBlocked.signature",
+	}, {
 		Value: increase("bridge_template_results_total", 5, with("error", "031|032")),
 	}, {
 		Variant: "policy",

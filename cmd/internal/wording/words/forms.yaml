@@ -110,6 +110,7 @@ signature.unapproved: ["Unapproved signatures", "未通过审核的签名"]
 signature.absent: ["not found at the provider", "服务商处无此签名"]
 signature.in_use: ["The policy uses it.", "策略正在使用该签名。"]
 signature.withdrawn: ["The signature 【{1}】 is in use, but is not approved", "正在使用的签名【{1}】未通过审核"]
+signature.rejected: ["The provider rejects the signature 【{1}】 in messages of the template {2}", "服务商拒绝了模板 {2} 的短信所用的签名【{1}】"]
 signature.button: ["Add the signature", "添加签名"]
 signature.done: ["The signature {1} is added", "已添加签名 {1}"]
 

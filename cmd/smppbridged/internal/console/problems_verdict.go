@@ -49,6 +49,9 @@ func (t trouble) worst(r *request) (v verdict, rest problemList) {
 	}
 	first := rest.Rows[0]
 	rest.Rows = rest.Rows[1:]
+	if sign, _ := r.rejectedSignature(first); sign != "" {
+		first.Sentence = r.t("signature.rejected", sign, first.Object)
+	}
 	v = verdict{State: first.State(), Sentence: first.Sentence, Detail: first.NextStep, Links: first.Links, Effects: first.Effects}
 	r.leadTo(&v, first.Cure.link)
 	if !first.Here && first.URL != first.Cure.URL {

@@ -13,6 +13,10 @@ func signatureReplacementURL(sign string) string {
 	return replaceSignatureURL + "?signature=" + url.QueryEscape(sign)
 }
 
+func (r *request) signatureReplacementLink(sign string) link {
+	return link{r.t("replace.named", sign), signatureReplacementURL(sign), r.mayOpen(replaceSignatureURL)}
+}
+
 // signatureErrs are the error codes of receipts for a signature that a provider or a carrier rejects.
 var signatureErrs = []string{"032", "110", "111"}
 

@@ -39,7 +39,7 @@ func newSignatureReviews(r *request) (signatureReviews, error) {
 	for _, c := range catalogs.Accounts {
 		for _, s := range unapprovedSignatures(c, catalogs) {
 			if s.InUse {
-				s.Replace = link{r.t("replace.named", s.Name), signatureReplacementURL(s.Name), r.canOperate()}
+				s.Replace = r.signatureReplacementLink(s.Name)
 				used = append(used, s)
 			} else {
 				unused = append(unused, s)

@@ -18,11 +18,16 @@ func (r *request) withdrawalCure(codes []string, approvals map[string][]template
 // as its button. The usual button becomes a link.
 func (r *request) judgeTemplates(own problemList, otherwise verdict, replacement *link) (verdict, problemList) {
 	v, rest := r.judge(own, otherwise)
-	if replacement == nil || len(own.Rows) == 0 {
+	if len(own.Rows) == 0 {
 		return v, rest
 	}
-	alarm := own.folded().Rows[0].Alert.Name
-	if alarm != "TemplateBlocked" && alarm != "TemplateWithdrawn" {
+	first := own.folded().Rows[0]
+	alarm := first.Alert.Name
+	sign, _ := r.rejectedSignature(first)
+	if replacement == nil && sign != "" {
+		replacement = new(r.signatureReplacementLink(sign))
+	}
+	if replacement == nil || alarm != "TemplateBlocked" && alarm != "TemplateWithdrawn" {
 		return v, rest
 	}
 	if v.Button != nil {

@@ -179,6 +179,52 @@ func TestWithdrawnSignatureFailsOnlyTheFirstMessage(t *testing.T) {
 	})
 }
 
+// The provider rejects a signature that it lists as approved.
+func TestAlarmLeadsToTheUnavailableSignature(t *testing.T) {
+	const code, page, replace = "SMS_100000003", "/templates/SMS_100000003", "Replace 【" + oldSign + "】…"
+	const named = "rejects the signature 【" + oldSign + "】"
+	InFakeTime(t, func(t *testing.T) {
+		s := StartSystem(t)
+		c := userAt(t, s.HTTPAddr.String())
+		esme := s.Bind("test", smpp.Transmitter)
+		submit := func(phone int) {
+			esme.MustSubmit(keptPhone(phone), "您好", func(m *smpp.SubmitSM) { m.RegisteredDelivery = 0 })
+			wait(t, t.Context(), 10*time.Second)
+		}
+		rejectWith := func(entry aliyunsim.Audit, code string) {
+			entry.Account, entry.Status, entry.RejectWith = aliyunsim.DevConfig().Accounts[0].Name, aliyunsim.StatusPass, code
+			Want(t, "error", s.Sim.SetAudit(entry), nil)
+		}
+		rejectWith(aliyunsim.Audit{Sign: oldSign}, "isv.SIGN_STATE_ILLEGAL")
+		submit(0)
+		awaitProblem(s, "TemplateBlocked", code)
+		s.importAll()
+		c.browse(200, "/").shows(named, "Pause the template")
+
+		// A later rejection of the template is no fault of the signature.
+		rejectWith(aliyunsim.Audit{Sign: oldSign}, "")
+		rejectWith(aliyunsim.Audit{Template: code}, "isv.SMS_TEMPLATE_ILLEGAL")
+		submit(1)
+		c.browse(200, page).shows("!"+named, "!"+replace)
+		rejectWith(aliyunsim.Audit{Template: code}, "")
+
+		rejectWith(aliyunsim.Audit{Sign: oldSign}, "isv.SMS_SIGN_ILLEGAL")
+		submit(2)
+		c.browse(303, "/pause", "kind", "template", "name", code)
+		submit(3)
+		wait(t, t.Context(), 20*time.Minute)
+		for _, path := range []string{"/templates", page} {
+			c.browse(200, path).shows(named, replace, "/signatures/replace?signature=")
+		}
+		c.browse(200, "/signatures/replace", "signature", oldSign, "use", newSign).submit(200, "Replace the signature")
+		c.browse(200, page).shows("!"+named, "!"+replace, "!Replace "+code)
+		c.browse(200, page).submit(303, "Resume")
+		wantSMS(s, 1)
+		wait(t, t.Context(), 2*time.Minute)
+		Want(t, "problem", listsProblem(decoded[adminapi.Problems](s, "/v1/problems"), "TemplateBlocked", code), false)
+	})
+}
+
 func TestWithdrawnTemplateFailsOnlyTheFirstMessage(t *testing.T) {
 	InFakeTime(t, func(t *testing.T) {
 		s, user := startTemplateWork(t)

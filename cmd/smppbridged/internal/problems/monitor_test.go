@@ -258,6 +258,23 @@ func TestStoppedRouteNamesCauseAndCure(t *testing.T) {
 	}
 }
 
+func TestBlockedTemplateAdvisesByItsLatestCause(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newNetwork(t)
+		for i, err := range []string{"031", "032", "031"} {
+			w.set(fmt.Sprintf("b bridge_template_results_total %d template=T error=%s", i+1, err))
+			w.run(10)
+			p := w.expect("TemplateBlocked:T").Problems[0]
+			for _, advice := range []string{p.NextEnglish, p.NextChinese} {
+				isForSignature := strings.Contains(advice, "smppctl pause template T") && strings.Contains(advice, "--err 032")
+				if isForSignature != (err == "032") {
+					t.Errorf("advice after err %s = %q", err, advice)
+				}
+			}
+		}
+	})
+}
+
 func TestRefusedKeyOfAMemberMayBeValid(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newNetwork(t)
