@@ -15,6 +15,7 @@ import (
 const (
 	maxRead      = 128              // maximum number of messages per read
 	backlogReads = 1024             // maximum number of messages read from one backlog per round
+	maxPassed    = 128              // maximum number of a group's waiting messages that a round passes over
 	rewindAge    = 2 * time.Second  // how far backlog.readTo moves back, once per second
 	rewindAll    = 30 * time.Second // interval at which backlog.readTo moves back to the beginning
 )
@@ -51,6 +52,7 @@ type backlog struct {
 	ready   []plannedMessage // messages that may be sent
 	tried   int              // index in backlog.ready of the next message to try
 	reads   int              // number of messages read
+	passed  map[group]int    // number of messages that found no route
 	sources []source
 	unread  bool // the account has no route with room, so its new messages are not read
 	done    bool // nothing more can be sent
@@ -116,6 +118,7 @@ func (q *backlog) rewindAfterCommit(s *store.Store) {
 // account was removed from the policy.
 func (q *backlog) startRound(pl *planner, acct *policy.Account, now time.Time) {
 	q.ready, q.tried, q.reads, q.sources, q.done = q.ready[:0], 0, 0, q.sources[:0], false
+	clear(q.passed)
 	switch {
 	case len(q.waiting) == 0 || now.Sub(q.refreshed) >= rewindAll:
 		clear(q.waiting)
@@ -192,7 +195,10 @@ func (q *backlog) endRound() {
 func (pl *planner) read(dr *roundPlan, q *backlog, limit int) (bool, error) {
 	for i := 0; i < len(q.sources); {
 		s := &q.sources[i]
-		if !pl.canSend(s, dr.policy.Accounts[q.name], dr.now) {
+		// A route with room takes no concatenated message while a part is throttled. A long list of
+		// them must not be read in each round.
+		passedEnough := s.routes != nil && q.passed[*s.routes] >= maxPassed
+		if passedEnough || !pl.canSend(s, dr.policy.Accounts[q.name], dr.now) {
 			i++
 			continue
 		}

@@ -25,6 +25,10 @@ type call struct {
 	verdict
 
 	answersBefore uint64 // value of caution.answers when the call was planned
+
+	parts         int     // number of submit_sm, or 0 if the route is no SMPP route
+	debt          float64 // what the call has added to partsLoad.debt
+	partThrottled bool    // guarded by routeStates.mu
 }
 
 // Messages can share a call only if they have the same batchKey and route.
@@ -43,7 +47,7 @@ func (e *endedCall) retries() bool {
 
 func newCall(p *plannedMessage, r *policy.Route) *call {
 	p.state = inCall
-	return &call{members: []plannedMessage{*p}, route: r, key: batchKey{p.Message.Account, p.template.Code}}
+	return &call{members: []plannedMessage{*p}, route: r, key: batchKey{p.Message.Account, p.template.Code}, parts: p.partsOn(r)}
 }
 
 // nextCall builds an API call from the next waiting messages in q. It returns nil if no message
@@ -59,6 +63,7 @@ func (pl *planner) nextCall(dr *roundPlan, q *backlog, share int) (*call, error)
 			p.state = waits
 			r := pl.routes.choose(p, dr.now)
 			if r == nil {
+				q.passed[p.group()]++
 				continue
 			}
 			c, err := pl.fillCall(dr, q, q.tried, r)

@@ -155,7 +155,7 @@ func (s *routeStates) choose(p *plannedMessage, now time.Time) *policy.Route {
 
 // takes reports whether the healthy route r can start a call with p now. The caller must hold s.mu.
 func (s *routeStates) takes(p *plannedMessage, r *policy.Route, x *routeState, now time.Time) bool {
-	return x.room(r, now) > 0 && !s.paced(x, p.refused) && !s.holdsBack(p, r, now)
+	return x.room(r, now) > 0 && !s.paced(x, p.refused) && !s.waitsForParts(p, r) && !s.holdsBack(p, r, now)
 }
 
 // withMostCredit chooses a route by smooth weighted round-robin. Each route has a counter,

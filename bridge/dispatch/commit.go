@@ -101,7 +101,7 @@ func (l *leadership) command(calls []*call) *store.Begin {
 		a := store.BeginAttempt{
 			Route: c.route.Name, Template: c.members[0].template.Code, Charges: rates[c.route.Name],
 			Members: make([]store.BeginMember, len(c.members)),
-			CallBy:  now.Add(c.route.Timeout.Std() + callMargin).UnixMilli(),
+			CallBy:  now.Add(c.route.Timeout.Std() + c.partsTime() + callMargin).UnixMilli(),
 		}
 		for j := range c.members {
 			p := &c.members[j]

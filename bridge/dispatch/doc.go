@@ -27,6 +27,7 @@
 //	backlog.go       reads an account's due messages and skips messages whose routes are full
 //	choose_route.go  chooses a healthy route with free capacity, by priority and weight
 //	caution.go       risks few messages that cannot be resent unless a route has just answered
+//	parts.go         leaves an SMPP route's rate to the parts of concatenated messages
 //	percentages.go   gives a route a fixed percentage of the messages, or the share that package quality sets
 //	call.go          puts messages with the same template into one call
 //	newest.go        holds back or ends a message if a newer one to the same phone was tried (newest_only)
@@ -74,7 +75,7 @@
 //
 //   - A call starts at most 1 s after its Begin was committed. The route's timeout limits its
 //     duration. The attempt becomes uncertain if no outcome is recorded within 10 s after the
-//     timeout.
+//     timeout. A concatenated message also gets the intervals between its parts.
 //   - The backoff between attempts grows from 1 s to 1 minute.
 //   - Five consecutive failures open a route's circuit. The open period starts at 5 s and
 //     doubles each time, up to 1 minute. Two consecutive successful probes close the circuit.

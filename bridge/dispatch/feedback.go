@@ -25,6 +25,9 @@ func (s *routeStates) learn(c *call, a *provider.Answer) {
 	if a.Kind == store.OutcomeAccepted {
 		delete(x.singly, c.key.template)
 	}
+	if a.Kind == store.OutcomeRetry && !a.Throttled { // A route that is down must not delay the failover.
+		x.parts.refund(c)
+	}
 	// Throttling lowers the rate, unless the same message was already throttled on its previous
 	// attempt. Once the route gives up its messages, a low rate would only delay their move.
 	if a.Throttled && !c.repeats(a) && !x.unaccepted.givesUp(now) {

@@ -54,5 +54,8 @@ func (s *routeStates) charge(r *configs.Route) []store.Charge {
 	s.mu.Unlock()
 	return []store.Charge{{Key: "route/" + r.Name, Amount: 1, Rules: []store.Rule{{
 		Kind: store.RuleBucket, Limit: max(1, uint32(perSecond*rateScale)), Period: rateScale * time.Second.Milliseconds(),
-		Burst: max(1, uint32(perSecond/10))}}}}
+		Burst: burst(perSecond)}}}}
 }
+
+// burst returns how many calls may start together at the given rate.
+func burst(perSecond float64) uint32 { return max(1, uint32(perSecond/10)) }

@@ -42,6 +42,8 @@ accounts:
   - {system_id: mixed, password_hash: "HASH", sign_name: 测试, routes: [part, rest]}
 `
 
+const commitTime = 10 * time.Millisecond
+
 // testHash is the password hash of all accounts. The tests do not need the password.
 const testHash = "$argon2id$v=19$m=65536,t=1,p=2$c29tZXNhbHRzb21lc2FsdA$RdescudvJCsgt3ub+b27dEdhdTFzDjBqC4e1AYuGmm0"
 

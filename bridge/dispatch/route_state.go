@@ -1,6 +1,7 @@
 package dispatch
 
 import (
+	"cmp"
 	"sync"
 	"time"
 
@@ -18,6 +19,7 @@ type routeState struct {
 	circuit circuit
 	caution caution
 	rate    rate
+	parts   partsLoad
 	credit  int  // counter for the weighted round-robin (see withMostCredit)
 	paused  bool // whether an operator has paused the route
 
@@ -73,6 +75,7 @@ type routeStates struct {
 
 	refusalErrs  map[string]bool // error codes of refused API calls, guarded by mu
 	firstAttempt store.AttemptID // the oldest of this leader's ended calls, guarded by mu
+	partsWait    time.Duration   // from the start of the round until the first hold for parts ends, guarded by mu
 }
 
 func newRouteStates(node *state.Node, current *policy.Current) *routeStates {
@@ -105,7 +108,7 @@ func (x *routeState) usable() bool { return x.circuit.closed() && !x.paused }
 
 // room returns how many more API calls may start on the route. It ignores the circuit breaker.
 func (x *routeState) room(r *policy.Route, now time.Time) int {
-	if now.Before(x.paceUntil) {
+	if now.Before(x.paceUntil) || x.parts.holdsRoute() {
 		return 0
 	}
 	n := r.Workers - x.running
@@ -130,6 +133,7 @@ func (s *routeStates) startRound(pol *policy.Policy, paused *policy.Pauses) (c c
 	defer s.mu.Unlock()
 	now, steady := s.node.Now(), s.node.Steady()
 	c.running = s.running
+	s.partsWait = 0
 	for _, r := range pol.Routes {
 		x := s.get(r)
 		x.planned, x.paused = 0, paused.Has(policy.PauseRoute, r.Name)
@@ -137,6 +141,9 @@ func (s *routeStates) startRound(pol *policy.Policy, paused *policy.Pauses) (c c
 			s.logCircuit(r.Name, x)
 		}
 		x.caution.startRound(&x.circuit, steady)
+		if hold := x.parts.startRound(x.rate.now(r.QPS, steady), steady); hold > 0 {
+			s.partsWait = min(cmp.Or(s.partsWait, hold), hold)
+		}
 		x.failingSpares = s.findFailingSpares(x)
 		if (x.circuit.state != circuitOpen || x.circuit.exempt != exemptNone) && !x.paused {
 			c.room += x.room(r, now)
@@ -162,13 +169,16 @@ func (s *routeStates) dropRemoved(pol *policy.Policy) {
 }
 
 // untilRoom returns how long the dispatcher may sleep. A route can be waiting for its rate
-// limit, a retry delay, a ping or its circuit breaker. The sleep ends with the first of
-// these waits, or after state.IdleScanInterval at the latest.
+// limit, earlier parts, a retry delay, a ping or its circuit breaker. The sleep ends with the
+// first of these waits, or after state.IdleScanInterval at the latest.
 func (s *routeStates) untilRoom() time.Duration {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	now, steady := s.node.Now(), s.node.Steady()
 	wait := state.IdleScanInterval
+	if s.partsWait > 0 {
+		wait = min(wait, s.partsWait)
+	}
 	for _, x := range s.states {
 		if left := x.paceUntil.Sub(now); left > 0 {
 			wait = min(wait, left)
@@ -214,6 +224,7 @@ func (s *routeStates) claim(c *call) {
 	c.generation, c.planned = x.circuit.generation, s.node.Steady()
 	c.risky = c.risky && !s.cannotOpen(x, c)
 	x.caution.begin(c)
+	x.parts.begin(c)
 	if c.probe {
 		x.circuit.probing = true
 	}
@@ -222,7 +233,9 @@ func (s *routeStates) claim(c *call) {
 // release frees the worker that was reserved for an API call.
 func (s *routeStates) release(c *call) {
 	s.mu.Lock()
-	s.states[c.route.Name].running--
+	x := s.states[c.route.Name]
+	x.running--
+	x.parts.end(c)
 	s.running--
 	if s.batches[c.key]--; s.batches[c.key] <= 0 {
 		delete(s.batches, c.key)
@@ -238,6 +251,7 @@ func (s *routeStates) abandon(c *call) {
 	x := s.states[c.route.Name]
 	x.circuit.skip(c)
 	x.caution.end(c)
+	x.parts.refund(c)
 	s.mu.Unlock()
 	s.release(c)
 }

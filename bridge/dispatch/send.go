@@ -20,7 +20,11 @@ const firstQuery = 5 * time.Second
 // leadership.begin.
 func (l *leadership) send(ctx context.Context, c *call, a store.BegunAttempt, before time.Time) {
 	defer l.calls.Done()
-	answer := l.sender.Send(ctx, c.request(a.OutID, before))
+	request := c.request(a.OutID, before)
+	if c.parts > 1 {
+		request.PartThrottled = func() { l.routes.notePartThrottled(c) }
+	}
+	answer := l.sender.Send(ctx, request)
 	l.judge(c, a.ID, &answer)
 	remembered := l.doubt(c, &answer)
 	alone := len(c.members) > 1 && !answer.Whole && answer.Kind != store.OutcomeAccepted && !c.opensImmediately(&answer)

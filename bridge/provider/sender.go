@@ -26,6 +26,9 @@ type Call struct {
 	Kind string
 	// Probe is true if the call tests a route that has failed. It should use a new connection.
 	Probe bool
+	// PartThrottled is optional. A Sender that submits a message in parts calls it, before Send
+	// returns, whenever the provider throttles a part after the first.
+	PartThrottled func()
 }
 
 // A Recipient is one message of a Call.

@@ -1,11 +1,13 @@
 package upstream
 
 import (
+	"errors"
 	"strings"
 	"testing"
 	"time"
 	"unicode/utf16"
 
+	"smppbridge/bridge/internal/fault"
 	"smppbridge/configs"
 	"smppbridge/smpp"
 	"smppbridge/store"
@@ -87,7 +89,9 @@ func TestPartsEnd(t *testing.T) {
 		want      store.OutcomeKind
 	}{
 		{"first throttled: nothing was sent", 1, smpp.StatusThrottled, false, 1, store.OutcomeRetry},
-		{"second throttled after the first was sent", 2, smpp.StatusThrottled, false, 2, store.OutcomeRejected},
+		{"second throttled: it is repeated", 2, smpp.StatusThrottled, false, 4, store.OutcomeAccepted},
+		{"queue full at the last part: it is repeated", 3, smpp.StatusMsgQFul, false, 4, store.OutcomeAccepted},
+		{"internal error at the second part", 2, smpp.StatusSysErr, false, 2, store.OutcomeRejected},
 		{"last part rejected", 3, smpp.StatusSubmitFail, false, 3, store.OutcomeRejected},
 		{"no response to the second part", 2, 0, true, 2, store.OutcomeUncertain},
 	} {
@@ -108,6 +112,34 @@ func TestPartsEnd(t *testing.T) {
 	}
 }
 
+// A part that stays throttled is repeated each second until the deadline. The message then fails,
+// because a retry would send the first part again.
+func TestPartStaysThrottled(t *testing.T) {
+	inRig(t, func(t *testing.T, r *rig) {
+		r.centre.answersSubmits(func(n int) (smpp.Status, string, bool) {
+			if n == 1 {
+				return smpp.StatusOK, "id", true
+			}
+			return smpp.StatusThrottled, "", true
+		})
+		c, notes := call("o", strings.Repeat("a", 153*3)), 0
+		c.PartThrottled = func() { notes++ }
+		a := r.Send(t.Context(), c)
+		if a.Kind != store.OutcomeRejected || a.Err != errThrottled || !errors.Is(a.Cause, fault.ErrStays) {
+			t.Errorf("answer = %+v, want a final rejection with err %s", a, errThrottled)
+		}
+		later := r.centre.got()[1:]
+		if want := int((r.route.Timeout+partsTimeout)/throttledPause) + 1; len(later) != want || notes != want {
+			t.Errorf("later submits = %d, calls of PartThrottled = %d; want %d", len(later), notes, want)
+		}
+		for _, m := range later {
+			if m.ShortMessage != later[0].ShortMessage {
+				t.Fatal("a repeat differs from the throttled part")
+			}
+		}
+	})
+}
+
 // A route can send long messages in message_payload.
 func TestPayload(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
@@ -123,8 +155,7 @@ func TestPayload(t *testing.T) {
 	}, func(r *Route) { r.SMPP.Long = configs.LongPayload })
 }
 
-// The cluster's rate limiter counts a long message only once, but each part is a separate
-// submit_sm. So the route itself must delay the additional parts to stay within its QPS limit.
+// Each part is a separate submit_sm, so the parts keep to the route's QPS.
 func TestPartsArePaced(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		pass(time.Second)
@@ -134,35 +165,6 @@ func TestPartsArePaced(t *testing.T) {
 			t.Errorf("six parts at 2/s took %v, want at least 2.5s", took)
 		}
 	}, func(r *Route) { r.QPS = 2 })
-}
-
-// The route keeps the ESME's data_coding if that encoding can represent the text.
-func TestEncoding(t *testing.T) {
-	for _, tt := range []struct {
-		name   string
-		wanted byte
-		zero   smpp.Alphabet
-		text   string
-		want   byte
-	}{
-		{"data_coding is kept", 0, smpp.AlphabetGSM7, "hello", 0},
-		{"default alphabet cannot encode the text", 0, smpp.AlphabetGSM7, "你好", 8},
-		{"default alphabet can encode the text", 0, smpp.AlphabetGBK, "你好", 0},
-		{"flash", 0x18, smpp.AlphabetGSM7, "你好", 0x18},
-		{"ASCII as UCS-2", 8, smpp.AlphabetGSM7, "hello", 8},
-		{"GB 18030", 0x0F, smpp.AlphabetGSM7, "你好", 8},
-		{"binary data_coding", 4, smpp.AlphabetGSM7, "hello", 0},
-	} {
-		t.Run(tt.name, func(t *testing.T) {
-			coding, octets, err := encode(tt.wanted, tt.zero, tt.text)
-			if err != nil || coding != tt.want {
-				t.Fatalf("data_coding %#x (%v), want %#x", coding, err, tt.want)
-			}
-			if back, err := smpp.DecodeText(coding, tt.zero, octets); err != nil || back != tt.text {
-				t.Errorf("decoded text = %q, error = %v; want %q", back, err, tt.text)
-			}
-		})
-	}
 }
 
 // A route can prepend an SMS signature (a sender name in 【】) to messages that have none.

@@ -7,7 +7,7 @@
 //     keeps them bound.
 //   - route.go rebinds a route, bind.go performs one bind, and login.go reads the system_id and
 //     password.
-//   - submit.go builds and sends the submit_sm. cut.go encodes and splits the text.
+//   - submit.go builds and sends the submit_sm. cut.go puts the text into them.
 //   - exchange.go matches requests and responses, including late responses. link.go manages the
 //     connection.
 //   - outcome.go maps each command_status to an outcome.
@@ -26,7 +26,8 @@
 // the message was not sent.
 //
 // Each part of a long message is sent after the previous part was accepted. If the first part is
-// rejected, nothing was sent and a retry is safe. If a later part is rejected, the message fails,
+// rejected, nothing was sent and a retry is safe. A throttled later part is repeated after a
+// second, until the message's deadline. Any other rejection of a later part fails the message,
 // because sent parts cannot be recalled. Only the last part requests a receipt. The bridge
 // therefore never has to combine receipts, even after a leader change.
 //

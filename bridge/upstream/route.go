@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"smppbridge/bridge/internal/smpptext"
 	"smppbridge/bridge/provider"
 	"smppbridge/configs"
 	"smppbridge/smpp"
@@ -42,7 +43,6 @@ type route struct {
 	Route
 	c        *Client
 	alphabet smpp.Alphabet
-	pacer    pacer
 	// An incoming long message can split a character between two parts. tails holds the first
 	// bytes of such characters. Only the reader goroutine uses it.
 	tails map[partKey]string
@@ -55,18 +55,8 @@ type route struct {
 	lastID uint8  // last concatenation reference (guarded by mu)
 }
 
-// alphabets maps the values of the route setting "alphabet" to the character sets for
-// data_coding 0.
-var alphabets = map[string]smpp.Alphabet{
-	"gsm":    smpp.AlphabetGSM7,
-	"ascii":  smpp.AlphabetASCII,
-	"latin1": smpp.AlphabetLatin1,
-	"utf8":   smpp.AlphabetUTF8,
-	"gbk":    smpp.AlphabetGBK,
-}
-
 func (c *Client) newRoute(cfg Route) (*route, error) {
-	alphabet, ok := alphabets[cfg.SMPP.Alphabet]
+	alphabet, ok := smpptext.Alphabets[cfg.SMPP.Alphabet]
 	switch {
 	case !ok:
 		return nil, fmt.Errorf("alphabet %q is not known", cfg.SMPP.Alphabet)
@@ -75,8 +65,7 @@ func (c *Client) newRoute(cfg Route) (*route, error) {
 	case cfg.Endpoint == "" || cfg.QPS < 1 || cfg.Timeout <= 0:
 		return nil, errors.New("endpoint, qps or timeout is missing")
 	}
-	return &route{Route: cfg, c: c, alphabet: alphabet, tried: make(chan struct{}), why: codeNotBound,
-		pacer: pacer{every: time.Second / time.Duration(cfg.QPS)}, lastID: uint8(rand.Uint32())}, nil
+	return &route{Route: cfg, c: c, alphabet: alphabet, tried: make(chan struct{}), why: codeNotBound, lastID: uint8(rand.Uint32())}, nil
 }
 
 // run keeps the route bound until ctx ends.
@@ -185,24 +174,4 @@ func sleep(ctx context.Context, d time.Duration) bool {
 	case <-t.C:
 		return true
 	}
-}
-
-// A pacer limits the rate at which the parts of long messages are sent. The cluster's rate
-// limit counts a long message only once, but each part is a separate submit_sm.
-type pacer struct {
-	every time.Duration
-
-	mu   sync.Mutex
-	next time.Time // guarded by mu
-}
-
-// reserve returns how long to wait before the next part.
-func (p *pacer) reserve(now time.Time) time.Duration {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if p.next.Before(now) {
-		p.next = now
-	}
-	p.next = p.next.Add(p.every)
-	return p.next.Sub(now)
 }

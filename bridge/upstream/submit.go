@@ -7,15 +7,18 @@ import (
 	"time"
 
 	"smppbridge/bridge/internal/fault"
+	"smppbridge/bridge/internal/smpptext"
 	"smppbridge/bridge/provider"
-	"smppbridge/configs"
 	"smppbridge/smpp"
 	"smppbridge/store"
 )
 
-// partsTimeout is added to the route's Timeout for a multipart message. It must be below 10 s,
-// because the bridge abandons a send attempt after Timeout + 10 s.
+// partsTimeout is the time that a multipart message gets beyond the route's Timeout and the
+// intervals between its parts. It must be below the 10 s that the bridge allows for an attempt.
 const partsTimeout = 8 * time.Second
+
+// throttledPause is the wait before a throttled later part is submitted again.
+const throttledPause = time.Second
 
 // These are values for the type of number (TON) and the numbering plan (NPI) of an address
 // (SMPP 3.4, 5.2.5 and 5.2.6).
@@ -58,36 +61,58 @@ func (r *route) sendSingle(l *link, m *smpp.SubmitSM, call *provider.Call) provi
 	return r.toAnswer(resp)
 }
 
-// sendParts submits a long message in several parts. Once the first part is accepted, a retry
-// would duplicate that part. So the rejection of any later part fails the message permanently.
+// sendParts submits a long message in several parts, at the route's rate. Once the first part is
+// accepted, a retry of the message would duplicate that part. A throttled later part is therefore
+// repeated alone until the deadline, and any other rejection fails the message permanently.
 func (r *route) sendParts(l *link, parts []*smpp.SubmitSM, call *provider.Call) provider.Answer {
-	until := time.Now().Add(r.Timeout + partsTimeout)
-	before := call.Before
-	for i, m := range parts {
-		if i > 0 {
-			before = until
-			l.pause(min(r.pacer.reserve(time.Now()), time.Until(until)))
+	sentAt := time.Now()
+	interval := smpptext.Interval(r.QPS)
+	until := sentAt.Add(r.Timeout + partsTimeout + time.Duration(len(parts)-1)*interval)
+	resp, code := l.exchange(parts[0], request{before: call.Before, within: r.Timeout, late: l.lateResponseHandler(call.OutID, r.firstPartAnswer)})
+	if code != "" {
+		return answers[code]
+	}
+	if resp.status != smpp.StatusOK {
+		return refusal(resp.status)
+	}
+	next := sentAt.Add(interval)
+	for rest := parts[1:]; len(rest) > 0; {
+		if !next.Before(until) {
+			return r.unfinishedAnswer(resp)
 		}
-		q := request{before: before, within: min(r.Timeout, time.Until(until))}
-		switch {
-		case i == 0:
-			q.late = l.lateResponseHandler(call.OutID, r.firstPartAnswer)
-		case i == len(parts)-1:
+		l.pause(time.Until(next))
+		sentAt = time.Now()
+		q := request{before: until, within: min(r.Timeout, time.Until(until))}
+		if len(rest) == 1 {
 			q.late = l.lateResponseHandler(call.OutID, r.laterPartAnswer)
 		}
-		resp, code := l.exchange(m, q)
+		resp, code = l.exchange(rest[0], q)
 		switch {
-		case code != "" && i == 0, code == codeLost, code == codeTimeout:
+		case code == codeLost, code == codeTimeout:
 			return answers[code]
 		case code != "":
 			return answers[codePartial]
-		case i == 0 && resp.status != smpp.StatusOK:
-			return r.toAnswer(resp)
-		case i == len(parts)-1 || resp.status != smpp.StatusOK:
+		case resp.status == smpp.StatusOK:
+			rest = rest[1:]
+			next = sentAt.Add(interval)
+		case statuses[resp.status].Throttled:
+			if call.PartThrottled != nil {
+				call.PartThrottled()
+			}
+			next = time.Now().Add(throttledPause)
+		default:
 			return r.laterPartAnswer(resp)
 		}
 	}
-	return answers[codeUnsupported] // unreachable: parts is never empty
+	return r.toAnswer(resp)
+}
+
+// unfinishedAnswer returns the Answer for a message that has no time left for its next part.
+func (r *route) unfinishedAnswer(last response) provider.Answer {
+	if last.status == smpp.StatusOK {
+		return answers[codePartial]
+	}
+	return r.laterPartAnswer(last)
 }
 
 // pause waits for d, or until the connection closes.
@@ -133,18 +158,14 @@ func (r *route) laterPartAnswer(resp response) provider.Answer {
 // parts builds the submit_sm PDUs for a message.
 func (r *route) parts(to *provider.Recipient) ([]*smpp.SubmitSM, error) {
 	o := to.Original
-	text := o.Text
-	if r.SMPP.Signature == configs.SignatureFront && to.SignName != "" && !signed(text) {
-		text = "【" + to.SignName + "】" + text
-	}
-	coding, octets, err := encode(o.DataCoding, r.alphabet, text)
+	text, err := smpptext.Encode(&r.SMPP, to)
 	if err != nil {
 		return nil, err
 	}
 	head := smpp.SubmitSM{
 		ServiceType: o.ServiceType, SourceAddrTON: o.Source.TON, SourceAddrNPI: o.Source.NPI, SourceAddr: o.Source.Addr,
 		DestAddrTON: tonInternational, DestAddrNPI: npiISDN, DestinationAddr: o.International,
-		ProtocolID: o.ProtocolID, PriorityFlag: o.Priority, DataCoding: coding,
+		ProtocolID: o.ProtocolID, PriorityFlag: o.Priority, DataCoding: text.DataCoding,
 		RegisteredDelivery: smpp.RegisteredDeliveryAlways,
 	}
 	if addr := r.SMPP.SourceAddr; addr != "" {
@@ -154,14 +175,7 @@ func (r *route) parts(to *provider.Recipient) ([]*smpp.SubmitSM, error) {
 	if !o.Expires.IsZero() {
 		head.ValidityPeriod = smpp.FormatTime(o.Expires)
 	}
-	return r.cut(&head, octets)
-}
-
-// signed reports whether text starts or ends with an SMS signature, that is, a sender name in
-// 【】.
-func signed(text string) bool {
-	text = strings.TrimSpace(text)
-	return strings.HasPrefix(text, "【") || strings.HasSuffix(text, "】")
+	return r.cut(&head, text)
 }
 
 // typeOf returns the TON and NPI for a configured source address.

@@ -1,0 +1,96 @@
+package dispatch
+
+import (
+	"time"
+
+	"smppbridge/bridge/internal/smpptext"
+	"smppbridge/bridge/policy"
+	"smppbridge/bridge/provider"
+	"smppbridge/configs"
+)
+
+// An SMSC limits submit_sm PDUs, but the store's rate limit counts a concatenated message once. A
+// started message must also end before its deadline, or its recipient gets a fragment. README.md
+// has the rules.
+
+// A partsLoad is what concatenated messages demand of an SMPP route.
+type partsLoad struct {
+	throttled int // calls in flight of which the SMSC has throttled a later part
+
+	debt    float64   // the submit_sm that were planned ahead of the route's rate
+	maxDebt float64   // the debt up to which a call may start
+	paidAt  time.Time // when the debt was last reduced
+}
+
+// startRound reduces the debt at the route's current rate. It returns how long the debt still
+// holds the route.
+func (l *partsLoad) startRound(perSecond float64, now time.Time) time.Duration {
+	l.debt = max(0, l.debt-perSecond*now.Sub(l.paidAt).Seconds())
+	l.paidAt = now
+	// With the store's burst, one commit can begin several messages on a fast route.
+	l.maxDebt = float64(burst(perSecond) - 1)
+	if !l.holdsRoute() {
+		return 0
+	}
+	seconds := (l.debt - l.maxDebt) / perSecond
+	return max(time.Duration(seconds*float64(time.Second)), time.Millisecond)
+}
+
+// holdsRoute reports whether every call must wait for the parts of earlier messages.
+func (l *partsLoad) holdsRoute() bool { return l.debt > l.maxDebt }
+
+// begin counts a planned call. Without a debt, the store's limit is enough for a single submit_sm.
+func (l *partsLoad) begin(c *call) {
+	if c.parts > 1 || l.debt > 0 {
+		c.debt = float64(c.parts)
+		l.debt += c.debt
+	}
+}
+
+// refund takes back the debt of a call that has not used the SMSC's rate.
+func (l *partsLoad) refund(c *call) { l.debt = max(0, l.debt-c.debt) }
+
+// end counts a call as ended.
+func (l *partsLoad) end(c *call) {
+	if c.partThrottled {
+		l.throttled--
+	}
+}
+
+// notePartThrottled records that the SMSC has throttled a later part of a call in flight.
+func (s *routeStates) notePartThrottled(c *call) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	x := s.states[c.route.Name]
+	x.caution.noteAnswer(s.node.Steady()) // Otherwise five throttled messages would hold up all codes.
+	if !c.partThrottled {
+		c.partThrottled = true
+		x.parts.throttled++
+	}
+}
+
+// partsTime returns the time from the first to the last part of a call, if none is delayed.
+func (c *call) partsTime() time.Duration {
+	if c.parts <= 1 {
+		return 0
+	}
+	return time.Duration(c.parts-1) * smpptext.Interval(c.route.QPS)
+}
+
+// partsOn returns the number of submit_sm that route r needs for p, or 0 if r is no SMPP route.
+func (p *plannedMessage) partsOn(r *policy.Route) int {
+	if r.Kind != configs.KindSMPP {
+		return 0
+	}
+	text, err := smpptext.Encode(&r.SMPP, &provider.Recipient{SignName: p.Message.SignName, Original: p.original()})
+	if err != nil { // The client rejects the message without a submit_sm.
+		return 0
+	}
+	return len(text.Parts)
+}
+
+// waitsForParts reports whether p is concatenated on route r, and must wait until the throttled
+// messages there have ended. The caller must hold s.mu.
+func (s *routeStates) waitsForParts(p *plannedMessage, r *policy.Route) bool {
+	return s.get(r).parts.throttled > 0 && p.partsOn(r) > 1
+}
