@@ -181,7 +181,6 @@ func dueBefore(t *testing.T, by, within time.Duration) {
 // round in between may read past that time. The next round must still find the message.
 func TestMessageCommittedBehindTheCursor(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
-		const commitTime = 10 * time.Millisecond
 		r.queueOnFullRoute()
 		attempt := r.beginCall(r.acceptTo("mixed", "众hello", 1))
 		retry := store.Outcome{Attempt: attempt, Kind: store.OutcomeRetry, DueAt: r.node.Now().Add(commitTime / 2).UnixMilli()}
@@ -193,6 +192,29 @@ func TestMessageCommittedBehindTheCursor(t *testing.T) {
 			t.Fatalf("during the commit: calls = %q, want SMS_4:1", got)
 		}
 		pass(commitTime / 2)
+		if got := callsOf(r.planRound(64)); !strings.Contains(got, "SMS_3:1") {
+			t.Errorf("after the commit: calls = %q, want them to include SMS_3:1", got)
+		}
+	})
+}
+
+// A replace_sm that ends a schedule makes its message due like a new one, but without a new number.
+func TestMessageReplacedBehindTheCursor(t *testing.T) {
+	inRig(t, func(t *testing.T, r *rig) {
+		r.queueOnFullRoute()
+		scheduled := r.submission("mixed", "批hello", 2)
+		scheduled.Message.SendAt = r.node.Now().Add(time.Minute).UnixMilli()
+		n := r.commit([]store.Submission{scheduled})[0]
+		attempt := r.beginCall(r.acceptTo("mixed", "众hello", 1))
+		retry := store.Outcome{Attempt: attempt, Kind: store.OutcomeRetry, DueAt: r.node.Now().Add(commitTime / 2).UnixMilli()}
+		r.apply(&store.Finish{Outcomes: []store.Outcome{retry}})
+		pass(commitTime / 2)
+		if got := callsOf(r.planRound(64)); got != "SMS_4:1" {
+			t.Fatalf("during the commit: calls = %q, want SMS_4:1", got)
+		}
+		r.cluster.Ahead.Store(int64(-time.Millisecond)) // The command was stamped before that round.
+		r.apply(&store.Replace{Number: n, Revision: r.status(n).Revision, Message: r.submission("mixed", "批hello", 2).Message})
+		r.cluster.Ahead.Store(0)
 		if got := callsOf(r.planRound(64)); !strings.Contains(got, "SMS_3:1") {
 			t.Errorf("after the commit: calls = %q, want them to include SMS_3:1", got)
 		}
