@@ -25,6 +25,9 @@ const (
 	supersededPrefix = "superseded-"
 	// To restore a backup, an operator puts it into this subdirectory of the journal.
 	restoreDir = "restore"
+	// "smppbridged recover" copies a backup into this subdirectory, and writes inventoryFile last.
+	// The node deletes it after the restore. It never deletes restoreDir, which may be the only copy.
+	stagedDir = "staged"
 )
 
 // Export returns a consistent copy of the journal file of day d. The copy is a temporary file

@@ -161,6 +161,35 @@ func TestOnlyASoundBackupClosesAGap(t *testing.T) {
 	}
 }
 
+func TestOnlyAStagedBackupIsDeletedAfterItsRestore(t *testing.T) {
+	t.Parallel()
+	backup, day := t.TempDir(), dayAt(importNoon)
+	loneNode(t, 0, 1, 2).mustBackUp(backup)
+	sound := func(string) error { return nil }
+	for name, c := range map[string]struct {
+		folder   string
+		spoil    func(dir string) error
+		messages string
+		stays    bool
+	}{
+		"staged":          {stagedDir, sound, "3", false},
+		"by the operator": {restoreDir, sound, "3", true},
+		"a damaged day":   {stagedDir, func(dir string) error { return os.Truncate(dayPath(dir, day), 0) }, "1", true},
+		"left by a crash": {stagedDir, func(dir string) error { return os.Remove(filepath.Join(dir, inventoryFile)) }, "1", false},
+	} {
+		n := loneNode(t, 0, 9)
+		dir := filepath.Join(n.cfg.Dir, c.folder)
+		n.must(errors.Join(os.CopyFS(dir, os.DirFS(backup)), c.spoil(dir)))
+		for range 2 {
+			n.must(n.copies.round(t.Context()))
+		}
+		n.expect(importNoon, "SELECT count(*) FROM messages", c.messages)
+		if stays := n.has(c.folder); stays != c.stays {
+			t.Errorf("%s: the folder stays = %v, want %v", name, stays, c.stays)
+		}
+	}
+}
+
 // A run verifies a seventh of the checksums, but at least four, and all sizes.
 func TestBackupVerifiesEveryDayInTurn(t *testing.T) {
 	for days, want := range map[Day]string{10: "1 1 2", 36: "1 1 1 1 1 2"} {

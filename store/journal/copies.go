@@ -43,7 +43,7 @@ type Copies struct {
 	// Only Run uses these fields.
 	tried     map[string]map[Day]string // days already copied from each member
 	imported  bool                      // set after a successful Sync, cleared when damage is found
-	restored  bool                      // set after the backup in restoreDir has been merged
+	restored  map[string]bool           // the subdirectories whose backups have been merged
 	salvaged  map[Day]bool              // damaged files whose rows were read
 	losses    int64                     // dayFiles.losses at the last repair
 	turn      uint64                    // selects the day for the next check
@@ -67,7 +67,7 @@ func NewCopies(j *Journal, cluster Peers, others func() []string) *Copies {
 		return seconds
 	})
 	return &Copies{
-		j: j, cluster: cluster, others: others, tried: map[string]map[Day]string{},
+		j: j, cluster: cluster, others: others, tried: map[string]map[Day]string{}, restored: map[string]bool{},
 		salvaged: map[Day]bool{}, turn: uint64(time.Now().UnixNano() / int64(compareEvery)),
 		differing: with.NewGauge(opts("differing_files", "Complete day files whose counts differ on another member.")),
 	}
@@ -109,7 +109,7 @@ func (c *Copies) Run(ctx context.Context) error {
 // situation summarizes the state that repairs depend on. Run starts a repair whenever the
 // returned string changes.
 func (c *Copies) situation() string {
-	return fmt.Sprint(c.j.progress.get().Gaps, len(knownDamage(c.j)), c.j.losses.Load(), hasRestore(c.j), c.others())
+	return fmt.Sprint(c.j.progress.get().Gaps, len(knownDamage(c.j)), c.j.losses.Load(), c.j.has(restoreDir), c.others())
 }
 
 // checkOneDay checks the file of one day. This finds damage in files that no query reads. The
@@ -140,7 +140,9 @@ func (c *Copies) round(ctx context.Context) error {
 	}
 	if losses := c.j.losses.Load(); losses != c.losses {
 		c.j.log.WarnContext(ctx, "journal has lost rows and records a gap", "gaps", c.j.Missing(time.Time{}, time.Time{}))
-		c.losses, c.imported, c.restored = losses, false, false
+		c.losses = losses
+		c.imported = false
+		clear(c.restored)
 		clear(c.tried)
 		clear(c.salvaged)
 	}

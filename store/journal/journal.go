@@ -117,7 +117,9 @@ func (j *Journal) Close() error {
 // After a write error, all later calls fail.
 func (j *Journal) Append(b *store.StepBatch) error {
 	if j.progress.record.Load().startsOtherCluster(b) {
-		return fmt.Errorf("%w: move %s away and start the node again", errOtherCluster, j.cfg.Dir)
+		return fmt.Errorf("%w: if this node has lost its state, restore it with \"smppbridged recover --backup DIR --replace\" "+
+			"(see recovery.md#my-only-server-has-died in the manual); to begin a new cluster instead, move %s away and start the node again",
+			errOtherCluster, j.cfg.Dir)
 	}
 	j.burst.add(b)
 	return j.steps.append(b)

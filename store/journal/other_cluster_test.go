@@ -2,6 +2,7 @@ package journal
 
 import (
 	"errors"
+	"strings"
 	"testing"
 
 	"smppbridge/store"
@@ -17,7 +18,8 @@ func TestNewClusterCannotOverwriteTheJournal(t *testing.T) {
 	r.check(r.Append(&store.StepBatch{Lineage: own, First: 1, Last: 1}))
 	// That cluster may also start a new Raft log during a recovery.
 	r.check(r.Append(&store.StepBatch{Previous: own, Lineage: store.Lineage{3}, First: 2, Last: 2}))
-	if err := r.Append(&store.StepBatch{Lineage: other, First: 1, Last: 1}); !errors.Is(err, errOtherCluster) {
-		t.Errorf("Append of another cluster's first batch: error = %v, want %v", err, errOtherCluster)
+	err := r.Append(&store.StepBatch{Lineage: other, First: 1, Last: 1})
+	if !errors.Is(err, errOtherCluster) || !strings.Contains(err.Error(), "recover --backup") {
+		t.Errorf("Append of another cluster's first batch: error = %v, want %v and the restore", err, errOtherCluster)
 	}
 }

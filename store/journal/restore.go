@@ -15,21 +15,49 @@ import (
 	"smppbridge/store"
 )
 
-func hasRestore(j *Journal) bool {
-	_, err := os.Stat(filepath.Join(j.cfg.Dir, restoreDir))
-	return err == nil
+// has reports whether the journal's directory has that path.
+func (j *Journal) has(path ...string) bool {
+	_, err := os.Stat(filepath.Join(j.cfg.Dir, filepath.Join(path...)))
+	return !errors.Is(err, os.ErrNotExist)
 }
 
-// restore fills the journal's gaps from the backup in restoreDir. It reads the backup in the
-// same way as the journal of another cluster member.
+// restore fills the journal's gaps from the backups in its directory.
 func (c *Copies) restore(ctx context.Context) error {
-	if present := hasRestore(c.j); !present || c.restored {
-		c.restored = present
+	stagedErr := c.restoreStaged(ctx)
+	_, err := c.restoreOnce(ctx, restoreDir)
+	return errors.Join(stagedErr, err)
+}
+
+// restoreStaged restores the backup in stagedDir, and then deletes it, because no erasure would
+// reach its phone numbers. A folder without an inventory is what a crash has left of a staging or
+// of this deletion.
+func (c *Copies) restoreStaged(ctx context.Context) error {
+	if !c.j.has(stagedDir) {
 		return nil
 	}
-	files, err := openDayFiles(filepath.Join(c.j.cfg.Dir, restoreDir))
+	dir := filepath.Join(c.j.cfg.Dir, stagedDir)
+	if c.j.has(stagedDir, inventoryFile) {
+		whole, err := c.restoreOnce(ctx, stagedDir)
+		if err != nil || !whole {
+			return err
+		}
+		if err := errors.Join(os.Remove(filepath.Join(dir, inventoryFile)), store.SyncDir(dir)); err != nil {
+			return err
+		}
+	}
+	return os.RemoveAll(dir)
+}
+
+// restoreOnce reads the backup in a subdirectory in the same way as the journal of another cluster
+// member. It reports whether this call has restored all of its days.
+func (c *Copies) restoreOnce(ctx context.Context, name string) (whole bool, err error) {
+	if present := c.j.has(name); !present || c.restored[name] {
+		c.restored[name] = present
+		return false, nil
+	}
+	files, err := openDayFiles(filepath.Join(c.j.cfg.Dir, name))
 	if err != nil {
-		return err
+		return false, err
 	}
 	source := &backupSource{files: files}
 	r := copyRun{j: c.j, name: files.dir, source: source, backup: true, tried: map[Day]string{}}
@@ -37,17 +65,17 @@ func (c *Copies) restore(ctx context.Context) error {
 		err = r.run(ctx)
 	}
 	if err := errors.Join(err, files.closeIdle(true)); err != nil {
-		return fmt.Errorf("restore %s: %w", files.dir, err)
+		return false, fmt.Errorf("restore %s: %w", files.dir, err)
 	}
-	c.restored = true
+	c.restored[name] = true
 	if len(source.foreign)+len(source.damaged)+len(r.refused) == 0 {
 		c.j.log.InfoContext(ctx, "journal backup restored", "dir", files.dir)
-		return nil
+		return true, nil
 	}
 	c.j.log.ErrorContext(ctx, "journal cannot restore some days: keep the backup", "dir", files.dir,
 		"of_another_cluster", fmt.Sprint(source.foreign), "damaged", fmt.Sprint(source.damaged),
 		"with_numbers_of_other_messages", fmt.Sprint(slices.Sorted(maps.Keys(r.refused))))
-	return nil
+	return false, nil
 }
 
 // A backupSource reads the directory of a Backup.
