@@ -14,7 +14,7 @@
 //
 // # Main files
 //
-//	run.go, dev*.go, recover.go   the three commands
+//	run.go, dev*.go, recover*.go  the three commands
 //	internal/node                 the node that run and dev start; read it first
 //	internal/nodetest             the tests of whole nodes
 package main

@@ -33,11 +33,14 @@ func newRecover() *cobra.Command {
 	r := &recoverer{}
 	var file string
 	cmd := &cobra.Command{
-		Use:   "recover --config FILE [--backup FILE]",
+		Use:   "recover --config FILE [--backup DIR|FILE]",
 		Short: "Rebuild a cluster from one node's data or from a backup",
-		Long: `Create a single-node cluster in a new epoch, from this node's data or from a backup that
-"smppctl cluster snapshot" wrote. Use it when quorum (a majority of the nodes) is permanently lost.
-Use it with --restored when all data were restored from an old copy.
+		Long: `Create a single-node cluster in a new epoch, from this node's data or from a backup. Use it when
+the only server or quorum (a majority of the nodes) is permanently lost. Use it with --restored when
+all data were restored from an old copy.
+
+With a folder of "smppctl backup", it takes the newest snapshot, and the node then restores the journal
+(message history). With a single snapshot file, it restores only the state.
 
 Without --yes, the command only prints its plan and changes nothing.
 
@@ -64,12 +67,20 @@ Exit codes:
 			}
 			r.out, r.cfg, r.defaultID = cmd.OutOrStdout(), cfg, defaultID
 			r.log = slog.New(slog.NewTextHandler(cmd.ErrOrStderr(), &slog.HandlerOptions{Level: slog.LevelWarn}))
+			if r.backup != "" {
+				r.source, err = openBackup(r.backup, cfg.Journal)
+				if err != nil {
+					return err
+				}
+				defer r.source.close()
+				r.backup = r.source.path
+			}
 			explain := keepDataOwner(file, cfg.DataDir, r.log)
 			return explain(recoverError(r.recover()))
 		},
 	}
 	cmd.Flags().StringVar(&file, "config", runas.ServiceConfig, "the node's configuration file")
-	cmd.Flags().StringVar(&r.backup, "backup", "", "recover from this backup file instead of the node's data")
+	cmd.Flags().StringVar(&r.backup, "backup", "", "recover from this backup folder or snapshot file instead of the node's data")
 	cmd.Flags().BoolVar(&r.replace, "replace", false, "with --backup, move the existing data to a subfolder of the data directory")
 	cmd.Flags().BoolVar(&r.restored, "restored", false, "declare that the data directory is an old copy, such as a restored volume; this also works for a single-node cluster")
 	cmd.Flags().BoolVar(&r.yes, "yes", false, "carry out the recovery instead of only printing the plan")
@@ -95,7 +106,10 @@ type recoverer struct {
 	out      io.Writer
 	log      *slog.Logger
 
-	defaultID bool // the configuration has no node_id
+	defaultID   bool          // the configuration has no node_id
+	source      *backupSource // nil without --backup
+	asideName   string        // the folder for the data that --replace moves
+	skipJournal bool          // the disk has no room for the journal's backup
 }
 
 func (r *recoverer) path(names ...string) string {
@@ -147,8 +161,17 @@ func (r *recoverer) begin(st *store.Store, dir string) error {
 	}
 	r.cfg.NodeID = plan.NodeID
 	r.print(&plan)
+	foreignJournal, err := r.planJournal(st.Lineage())
+	if err != nil {
+		return err
+	}
 	if !r.yes {
 		return usageError{errors.New("nothing was changed; add --yes to recover")}
+	}
+	if foreignJournal {
+		if err := r.moveJournalAside(); err != nil {
+			return err
+		}
 	}
 	// Recovery changes the state of messages, and the journal must record those changes.
 	j, err := node.AttachJournal(r.cfg, st, journal.Config{Log: r.log})
@@ -197,6 +220,7 @@ func (r *recoverer) recoverBackup() error {
 	if err := r.checkDataDir(); err != nil {
 		return err
 	}
+	r.asideName = replacedName + time.Now().UTC().Format("20060102T150405Z")
 	folder := r.path(verifyingName)
 	if err := os.RemoveAll(folder); err != nil {
 		return err
@@ -213,6 +237,7 @@ func (r *recoverer) recoverBackup() error {
 	if err := r.prepare(folder); err != nil {
 		return errors.Join(err, os.RemoveAll(folder))
 	}
+	r.stageJournal()
 	if err := r.moveAside(); err != nil {
 		return err
 	}
@@ -270,7 +295,7 @@ func (r *recoverer) moveAside() error {
 	if !exists(r.path(node.StateName)) && !exists(r.path(node.RaftName)) {
 		return nil
 	}
-	aside := r.path(replacedName + time.Now().UTC().Format("20060102T150405Z"))
+	aside := r.path(r.asideName)
 	if err := os.MkdirAll(aside, 0o700); err != nil {
 		return err
 	}
@@ -279,22 +304,26 @@ func (r *recoverer) moveAside() error {
 			return err
 		}
 	}
-	fmt.Fprintln(r.out, "moved aside ", aside, "(contains message texts and phone numbers: delete it when you no longer need it)")
+	r.printMoved(aside)
 	return errors.Join(store.SyncDir(aside), store.SyncDir(r.cfg.DataDir))
+}
+
+func (r *recoverer) printMoved(aside string) {
+	fmt.Fprintln(r.out, "moved aside ", aside, "(contains message texts and phone numbers: delete it when you no longer need it)")
 }
 
 // prepare copies the backup to the given folder and verifies the copy. It then creates the new
 // cluster's state file and Raft log in that folder.
 func (r *recoverer) prepare(folder string) error {
 	part := filepath.Join(folder, "backup")
-	if err := copyFile(part, r.backup); err != nil {
+	if err := r.source.copySnapshot(part); err != nil {
 		return fmt.Errorf("copy the backup: %w", err)
 	}
 	switch err := store.UnpackBackup(part); {
-	case errors.Is(err, store.ErrNoChecksum):
+	case errors.Is(err, store.ErrNoChecksum) && r.source.dir == "": // The snapshots of a folder always have one.
 		r.log.Warn("the backup has no checksum, so a changed number or text would not be noticed", "file", r.backup)
 	case err != nil:
-		return fmt.Errorf("%w: %s: %w", node.ErrBadData, r.backup, err)
+		return r.source.withAdvice(fmt.Errorf("%w: %s: %w", node.ErrBadData, r.backup, err))
 	}
 	st, err := store.Open(filepath.Join(folder, node.StateName), store.Options{Log: r.log})
 	if err != nil {
@@ -312,19 +341,4 @@ func (r *recoverer) prepare(folder string) error {
 func exists(path string) bool {
 	_, err := os.Lstat(path)
 	return err == nil
-}
-
-// copyFile copies a file with mode 0600. It does not sync the copy.
-func copyFile(to, from string) error {
-	in, err := os.Open(from)
-	if err != nil {
-		return err
-	}
-	defer in.Close()
-	out, err := os.OpenFile(to, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o600)
-	if err != nil {
-		return err
-	}
-	_, err = io.Copy(out, in)
-	return errors.Join(err, out.Close())
 }

@@ -175,7 +175,6 @@ func TestOnlyServerDies(t *testing.T) {
 	s := install(t, sim)
 	kill := s.start()
 	s.backUp() // the first backup, of a unit without drop-ins
-	s.shell("mv /backup/state-* /backup/state-2000-01-01-000000")
 	s.shell("mkdir -p " + dropIns + "; touch " + dropIns + "/key.conf")
 	s.shell("smppctl user add duty1 --role admin")
 	s.submit("shop", sentBefore)
@@ -190,9 +189,9 @@ func TestOnlyServerDies(t *testing.T) {
 	s.awaitDelivery(acceptedLate)
 
 	kill()
-	s.shell("echo cut short > /backup/state-2999-01-01-000000.part-1") // It died during the next backup.
+	s.shell("echo cut short > /backup/state-2999-01-01-000000.sms.9-9.part-1") // It died during the next backup.
 	s.shell("rm -r /etc/smppbridge /etc/systemd /var/lib/smppbridge")
-	s.shell(firstBlock(t, "recovery.md", `<a id="my-only-server-has-died"></a>Restore a single server from backup`))
+	s.shell(asInstalled + firstBlock(t, "recovery.md", `<a id="my-only-server-has-died"></a>Restore a single server from backup`))
 	s.shell("ls " + dropIns + "/key.conf")
 	s.start()
 
