@@ -3,7 +3,7 @@
 # throwaway Debian machine. The current folder has the package, aliyunsim and the files test_*.
 # If it also has the folder "released", the test upgrades the newest release's package and an installation by hand.
 set -Eeuo pipefail
-trap 'echo "FAIL in line $LINENO: $BASH_COMMAND"; journalctl -u smppbridged -o cat | grep -v \"session\" | tail -n 25' ERR
+trap 'echo "FAIL in line $LINENO: $BASH_COMMAND"; journalctl -u smppbridged -u smppbridge-backup -o cat | grep -v \"session\" | tail -n 25' ERR
 etc=/etc/smppbridge
 data=/var/lib/smppbridge
 manual=/usr/share/smppbridge/manual/en
@@ -145,6 +145,7 @@ port_closed
 smppctl doctor --offline >/dev/null
 
 . ./test_damage.sh
+. ./test_backup.sh
 . ./test_cluster.sh
 
 step "removal stops the node and keeps the data"

@@ -61,8 +61,17 @@ systemctl is-enabled smppbridged
 [ "$(stat -c %a:%U:%G $etc/* | uniq)" = 640:root:smppbridge ]
 send
 
+step "a member's backup restores a single server"
+mount -t tmpfs -o mode=0700 tmpfs /backup
+smppctl backup /backup
 kill "${others[@]}"
 wait "${others[@]}" || true
+forget_node
+restore_lines | sh -ex
+wait_for ready
+wait_for is_recorded $phone
+send
+umount /backup
 forget_node
 cp -a alone/. $etc/
 systemctl enable smppbridged
