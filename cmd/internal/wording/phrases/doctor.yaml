@@ -94,7 +94,7 @@
 'route %s: reports come only by asking, so receipts are late': '通道 %s：状态报告只能靠查询获得，回执较慢'
 'Set the URL for reports in the provider''s console.': '请在服务商控制台设置状态报告的接收地址。'
 'Check the queue''s name in the policy, and that the queue is on in Alibaba Cloud''s console.': '请核对策略中的队列名，并确认已在阿里云控制台开启该队列。'
-'Turn on the SmsReport queue in Alibaba Cloud''s console, and add it to `queues` in the policy. It needs no public address and no certificate.': '请在阿里云控制台开启 SmsReport 队列，并加入策略的 `queues`。它不需要公网地址和证书。'
+'route %s: reports come only by asking; pushes are faster, and need the URL for reports in the provider''s console': '通道 %s：状态报告只能靠查询获得；推送更快，需要在服务商控制台设置状态报告的接收地址'
 'route %s: without pushes, reports come only by asking; the SmsReport queue is faster, and needs no public address and no certificate': '通道 %s：没有推送时，状态报告只能靠查询获得；SmsReport 队列更快，且不需要公网地址和证书'
 'Grant dysms:QuerySmsTemplateList and dysms:QuerySmsSignList in the RAM console.': '请在 RAM 控制台授予 dysms:QuerySmsTemplateList 和 dysms:QuerySmsSignList。'
 '%s: %s is not approved in the cloud account': '%s：%s 在云账号中未审核通过'

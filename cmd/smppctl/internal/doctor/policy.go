@@ -75,7 +75,8 @@ func (d *doctor) checkRouteRates() {
 	}
 }
 
-// checkReports says how the delivery reports of Alibaba Cloud's routes arrive.
+// checkReports says how the routes' delivery reports arrive. Polling is healthy, unless a queue should
+// bring the reports.
 func (d *doctor) checkReports() {
 	if d.policy == nil {
 		return
@@ -89,14 +90,13 @@ func (d *doctor) checkReports() {
 		hasQueue := slices.ContainsFunc(d.policy.Queues, func(q configs.Queue) bool { return q.Credentials == r.Credentials && q.Reports != "" })
 		asked := d.sprintf("route %s: reports come only by asking, so receipts are late", r.Name)
 		switch source := d.sources[r.Name]; {
-		case source == outcome.ReportsAsked && r.Kind != configs.KindDysmsapi:
-			d.add(Warn, "reports", asked, d.sprintf("Set the URL for reports in the provider's console."))
-		case source == outcome.ReportsAsked && hasQueue:
+		case source == outcome.ReportsAsked && hasQueue && r.Kind == configs.KindDysmsapi:
 			d.add(Warn, "reports", asked, d.sprintf("Check the queue's name in the policy, and that the queue is on in Alibaba Cloud's console."))
-		case source == outcome.ReportsAsked:
-			d.add(Warn, "reports", asked,
-				d.sprintf("Turn on the SmsReport queue in Alibaba Cloud's console, and add it to `queues` in the policy. It needs no public address and no certificate."))
-		case source == "" && r.Kind == configs.KindDysmsapi && !hasQueue:
+		case source == outcome.ReportsAsked && (hasQueue || r.Tencent.Pull):
+			d.add(Warn, "reports", asked, d.sprintf("Set the URL for reports in the provider's console."))
+		case source == outcome.ReportsAsked && r.Kind != configs.KindDysmsapi:
+			d.ok("reports", d.sprintf("route %s: reports come only by asking; pushes are faster, and need the URL for reports in the provider's console", r.Name))
+		case source != outcome.ReportsPushed && r.Kind == configs.KindDysmsapi && !hasQueue:
 			d.ok("reports", d.sprintf("route %s: without pushes, reports come only by asking; the SmsReport queue is faster, and needs no public address and no certificate", r.Name))
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"smppbridge/bridge/outcome"
 	"smppbridge/cmd/internal/policytext"
 )
 
@@ -18,5 +19,21 @@ func TestSMPPRouteWithoutQPSIsAWarning(t *testing.T) {
 	d.checkRouteRates()
 	if len(d.findings) != 1 || d.findings[0].Result != Warn || !strings.Contains(d.findings[0].Text, "route forgotten") {
 		t.Errorf("findings = %v, want one warning, about the route forgotten", d.findings)
+	}
+}
+
+func TestPollingIsAWarningOnlyBesideAQueue(t *testing.T) {
+	for doc, want := range map[string]string{
+		`{routes: [{name: r}]}`: OK,
+		`{routes: [{name: r}], queues: [{name: q, incoming: replies}]}`:          OK,
+		`{routes: [{name: r}], queues: [{name: q, reports: reports}]}`:           Warn,
+		`routes: [{name: r, kind: tencent, tencent: {app_id: "1"}}]`:             OK,
+		`routes: [{name: r, kind: tencent, tencent: {app_id: "1", pull: true}}]`: Warn,
+	} {
+		d := doctor{policy: policytext.Parse([]byte(doc)), sources: map[string]string{"r": outcome.ReportsAsked}}
+		d.checkReports()
+		if len(d.findings) != 1 || d.findings[0].Result != want {
+			t.Errorf("%s: findings = %v, want one with the result %s", doc, d.findings, want)
+		}
 	}
 }
