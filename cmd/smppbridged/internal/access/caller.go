@@ -29,6 +29,9 @@ type Caller struct {
 	Accounts journal.Scope
 }
 
+// HasLocalLogin reports whether the caller is a user of the cluster, and not of an identity provider.
+func (c Caller) HasLocalLogin() bool { return c.LoggedIn && !validExternalName(c.Name) }
+
 // NameOr returns the caller's login name. For a caller without a login, it returns the
 // argument. The result is stored as the author when an operator pauses sending. The author
 // field holds 64 bytes, so a longer login name is truncated.

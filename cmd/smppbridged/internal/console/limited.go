@@ -15,7 +15,7 @@ var limitedPages = []string{
 	"POST /messages/redeliver", "POST /messages/resend", "POST /messages/unblock",
 	"GET /accounts", "GET /accounts/{id}", "GET /accounts/{id}/refused", "POST /accounts/{id}/cancel",
 	"GET /templates", "POST /templates", "GET /templates/{code}", "GET /templates/{code}/resend", "POST /templates/{code}/resend",
-	"POST /pause", "POST /resume", "GET /test", "POST /test", "POST /logout",
+	"POST /pause", "POST /resume", "GET /test", "POST /test", "POST /logout", "GET /password", "POST /password",
 }
 
 var limitedMux = sync.OnceValue(func() *http.ServeMux {

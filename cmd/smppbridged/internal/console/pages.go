@@ -48,5 +48,7 @@ func (c *Console) addPages() {
 	c.handle("GET /login", adminapi.None, loginPage)
 	c.handle("POST /login", adminapi.None, logIn)
 	c.handle("POST /logout", adminapi.View, logOut)
+	c.handle("GET /password", adminapi.View, ownPasswordPage)
+	c.handle("POST /password", adminapi.View, changeOwnPassword)
 	c.handle("POST /preferences", adminapi.None, setPreferences)
 }

@@ -247,3 +247,28 @@ func TestConsolePolicyProtectsWaitingMessages(t *testing.T) {
 		Want(t, "policy version", s.Store.Policy().Version, uint64(2))
 	})
 }
+
+func TestConsoleChangesOnesOwnPassword(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		const chosen = " 十二个字符的新密码 <&> "
+		s := StartSystem(t)
+		guest, root := userAt(t, s.HTTPAddr.String()), rootOf(s)
+		guest.browse(200, "/").shows(`!href="/password"`)
+		guest.browse(400, "/password").shows(`!type="password"`)
+		root.add("boss", "admin", true)
+		old := root.expect(200, `POST /v1/users {"name":"li","role":"view","accounts":["test"]}`).field("secret")
+		logIn := func(password string) userClient {
+			return guest.with("Cookie", guest.browse(303, "/login", "name", "li", "password", password).leadsTo("/"))
+		}
+		user, elsewhere := logIn(old), logIn(old)
+		user.browse(200, "/").shows(`href="/password"`, "!backup")
+		form, button := user.browse(200, "/password"), "Change your password"
+		form.submit(400, button, "old", old, "new", chosen, "again", chosen+"x").shows("passwords differ", "!"+old)
+		form.submit(400, button, "old", old, "new", "short", "again", "short").shows("must have at least 12")
+		form.submit(403, button, "old", "wrong", "new", chosen, "again", chosen).shows("current password is wrong", "!新密码")
+		form.submit(200, button, "old", old, "new", chosen, "again", chosen).shows("password is changed")
+		user.browse(200, "/")
+		elsewhere.browse(303, "/")
+		logIn(chosen)
+	})
+}
