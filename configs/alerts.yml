@@ -205,6 +205,14 @@ groups:
           summary: The disk of {{ or $labels.node $labels.instance }} is full. The node refuses messages or has stopped.
           runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#disk-full'
 
+      - alert: SmppbridgeBackupOld
+        # Only smppctl backup --schedule arms this rule.
+        expr: max(smppbridge_backup_awaited_seconds) > 36 * 3600
+        labels: {severity: warn}
+        annotations:
+          summary: Backups are scheduled, but none has succeeded for {{ $value | humanizeDuration }}.
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#backup-old'
+
       - alert: SmppbridgeLogBroken
         expr: smppbridge_log_broken == 1
         for: 5m

@@ -77,6 +77,7 @@ func devNode(ctx context.Context, f devFlags, log *slog.Logger, out io.Writer) e
 	opts.Log = log
 	opts.NodeID = fmt.Sprintf("n%d", f.node)
 	opts.Cluster.Bootstrap = f.node == 1
+	opts.AwaitsJoin = f.node > 1
 	// With Follow, the node would store a new policy version at each start, because each start
 	// generates new password hashes.
 	opts.Node.Policy.Follow = false

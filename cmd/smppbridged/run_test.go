@@ -38,7 +38,7 @@ func TestExitCodes(t *testing.T) {
 }
 
 // A new node with "bootstrap: false" waits to be added to a cluster. It is alive but not ready,
-// and /readyz shows the join command. The node can be stopped cleanly while it waits.
+// and /readyz says so. The node can be stopped cleanly while it waits.
 func TestWaitingNodeSaysWhatFor(t *testing.T) {
 	nodetest.InFakeTime(t, func(t *testing.T) {
 		s := nodetest.PrepareThree(t).Nodes[1]

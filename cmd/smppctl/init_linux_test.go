@@ -133,7 +133,7 @@ func TestFirstDay(t *testing.T) {
 	edited := regexp.MustCompile(`(?m)^.*ton_1.*\n|^  - code: SMS_480010002\n.*\n.*\n`).ReplaceAll(policy, nil)
 	n.check(os.WriteFile(dir+"/policy.yaml", edited, 0o600))
 	doctor := "doctor --timeout 1m " + dir + "/smppbridged.yaml"
-	wantParts(t, n.run(doctor), "differs from version 1", "only by asking", "no public address", "have their approved texts")
+	wantParts(t, n.run(doctor), "differs from version 1", "only by asking", "no public address", "No backup is known", "have their approved texts")
 	n.run("policy apply --yes " + dir + "/policy.yaml")
 	gbk, err := simplifiedchinese.GBK.NewEncoder().String(code)
 	n.check(err)

@@ -42,6 +42,7 @@ func TestOperatorCommandsOnATerminal(t *testing.T) {
 	wantParts(t, n.onTerminal("cluster remove n3 --http "+addr), "n3 was removed from the cluster")
 
 	wantParts(t, n.onTerminal("cluster snapshot --lang zh "+dir+"/state"), "备份完成")
+	wantParts(t, n.run("status"), `"backed_up": true`, `"last": "20`)
 	wantParts(t, n.onTerminal("journal backup --lang zh "+dir+"/journal"), "已复制")
 	const counted = `{"count":1200,"segments":3,"cost":0.135,"skipped":{"no_text":1}}`
 	addr, _ = startFakeNode(t, "POST /v1/messages/resend", counted)

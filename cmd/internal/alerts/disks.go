@@ -6,7 +6,7 @@ import (
 	"smppbridge/cmd/internal/adminapi"
 )
 
-// diskAlerts are about a node's disks and logs.
+// diskAlerts are about a node's disks, backups and logs.
 var diskAlerts = []*Alert{{
 	Name: "ApplySlow", Wait: 5 * time.Minute,
 	Section: "state-file-slow",
@@ -56,6 +56,15 @@ var diskAlerts = []*Alert{{
 		Expr:    `last_over_time(smppbridge_cluster_disk_free_bytes[6h]) < 256 * 1024 * 1024`,
 		Summary: "The disk of {{ or $labels.node $labels.instance }} is full. The node refuses messages or has stopped.",
 		Cause:   "disk",
+	},
+}, {
+	Name: "BackupOld", About: adminapi.KindCluster,
+	Page:       "/nodes",
+	Conditions: []*Condition{{Value: gauge("backup_awaited_seconds"), Limit: 36 * 3600}},
+	Prometheus: Rule{
+		Note:    "Only smppctl backup --schedule arms this rule.",
+		Expr:    `max(smppbridge_backup_awaited_seconds) > 36 * 3600`,
+		Summary: "Backups are scheduled, but none has succeeded for {{ $value | humanizeDuration }}.",
 	},
 }, {
 	Name: "LogBroken", About: adminapi.KindNode, Wait: 5 * time.Minute,

@@ -30,6 +30,7 @@ problem.DiskNearlyFull: ["The disk of node {object} has only {MiB} MiB left", "�
 problem.DiskFull: ["The disk of node {object} is full", "节点 {object} 的磁盘已满"]
 problem.LogBroken: ["Node {object} cannot write its log", "节点 {object} 无法写入日志"]
 problem.NotifyFails: ["Node {object} cannot post to the chat group", "节点 {object} 无法向群机器人发送通知"]
+problem.BackupOld: ["Backups are scheduled, but none has succeeded for {hours} hours", "已设置定时备份，但已有 {hours} 小时没有备份成功"]
 problem.LogDiskNearlyFull: ["The disk for the message log of node {object} has only {MiB} MiB left", "节点 {object} 存放短信日志的磁盘仅剩 {MiB} MiB"]
 
 # submits.go

@@ -15,4 +15,4 @@ steps.user.how: ["Until then, the console needs no login. Run on the node: smppc
 steps.chat: ["Connect a chat group", "配置群通知"]
 steps.chat.how: ["A robot of DingTalk, WeCom or Feishu then tells you when messages stop arriving.", "短信发不出去时，钉钉、企业微信或飞书的群机器人会通知您。"]
 steps.backup: ["Make the first backup", "完成首次备份"]
-steps.backup.how: ["You need one to rebuild a failed server. Run the manual's commands twice a day, and copy the files to another machine.", "服务器损坏后要靠备份恢复。请每天运行两次手册中的备份命令，并把文件复制到另一台机器。"]
+steps.backup.how: ["You need one to rebuild a failed server. Mount another machine's folder, and run on the node: smppctl backup DIR --schedule", "服务器损坏后要靠备份恢复。请挂载另一台机器上的目录，再在节点上运行：smppctl backup 目录 --schedule"]

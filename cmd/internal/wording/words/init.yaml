@@ -24,6 +24,7 @@ init.queue_doubt: ["Warning: a look into the queue {1} failed: {2}\n{3}", "警�
 init.client: ["Your client binds to {1} as {2}, password {3} (shown only now).", "客户端连接 {1}，账号 {2}，密码 {3} （只显示这一次）。"]
 init.no_queue: ["Without a queue, a receipt takes 10 s or more. The queue needs no public address and no certificate.", "不使用队列时，回执至少需要 10 秒。队列不需要公网地址，也不需要证书。"]
 init.nobody_told: ["Nobody is told of a problem, such as an empty balance, unless Prometheus watches this node. For a chat group, set notify.url_file: see the manual's page Monitoring.", "除非有 Prometheus 监控本节点，否则出现余额不足等问题时不会通知任何人。如需群通知，请设置 notify.url_file，步骤见手册的“监控”页。"]
+init.backup: ["Once the node is up, back it up twice a day to a folder on another disk or machine:  {1}", "节点启动后，请设置每天两次的定时备份（DIR 换成另一块磁盘或另一台机器上的目录）：  {1}"]
 init.start: ["Start:  {1}", "启动：  {1}"]
 init.open: ["Then open {1} and choose \"Send a test\".", "然后打开 {1} 并选择“发送测试短信”。"]
 init.move: ["Do the client's texts still lack templates? Choose \"Move\" in the console, and upload last month's texts before you switch the client.", "业务系统的短信还没有对应的模板？切换之前，请在控制台选择“迁移”，上传上个月的短信。"]

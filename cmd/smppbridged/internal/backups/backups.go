@@ -8,6 +8,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus"
+
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/store"
 )
@@ -42,9 +44,23 @@ func Read(s *store.Store) adminapi.Backups {
 	return known
 }
 
-// AwaitedSince returns the time since which a scheduled backup is awaited, or zero without a
+// Metric returns the gauge for the alert BackupOld.
+func Metric(s *store.Store, now func() time.Time) prometheus.Collector {
+	return prometheus.NewGaugeFunc(prometheus.GaugeOpts{
+		Name: "smppbridge_backup_awaited_seconds",
+		Help: "Time since the last backup, the start of the schedule or a recovery, whichever is latest; 0 without a backup schedule.",
+	}, func() float64 {
+		since, err := awaitedSince(s)
+		if err != nil || since.IsZero() { // An unreadable state file has its own alerts.
+			return 0
+		}
+		return max(now().Sub(since).Seconds(), 0)
+	})
+}
+
+// awaitedSince returns the time since which a scheduled backup is awaited, or zero without a
 // schedule. A recovery restarts that time, because a backup lacks the record of its own success.
-func AwaitedSince(s *store.Store) (time.Time, error) {
+func awaitedSince(s *store.Store) (time.Time, error) {
 	scheduled, err := schedules(s)
 	if err != nil || len(scheduled) == 0 {
 		return time.Time{}, err

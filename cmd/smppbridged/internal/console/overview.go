@@ -3,6 +3,7 @@ package console
 import (
 	"slices"
 
+	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/wording"
 	"smppbridge/store/journal"
 )
@@ -18,6 +19,7 @@ type overviewView struct {
 	Stopped            bool // whether the user has turned automatic updates off
 	StopURL, ResumeURL string
 	FirstSteps         firstSteps
+	Precautions        precautions
 	Traffic            traffic
 	Accounts           accountsTable
 	AccountsError      error
@@ -40,6 +42,7 @@ func overviewPage(r *request) error {
 			return err
 		}
 		v.FirstSteps, v.Routes, accountRows = r.firstSteps(), r.routeTable(t.problems), overviewRows
+		v.Precautions = r.precautions()
 		v.Routes.Rows = v.Routes.Rows[:min(len(v.Routes.Rows), overviewRows)]
 	}
 	v.Traffic = r.traffic(when, journal.Filter{})
@@ -59,6 +62,20 @@ func overviewPage(r *request) error {
 		p.Refresh = statusInterval
 	}
 	return r.render(p)
+}
+
+// precautions is the line about backups and the chat group. Unlike the first steps, it stays.
+type precautions struct {
+	LastBackup  string // empty if the node cannot answer
+	NoChatGroup bool
+}
+
+func (r *request) precautions() precautions {
+	status, err := adminapi.GetStatus.Call(r.Context(), shared{r, statusInterval}, adminapi.Empty{}, nil)
+	if err != nil || status.Backups == nil {
+		return precautions{}
+	}
+	return precautions{LastBackup: r.words.LastBackup(*status.Backups), NoChatGroup: !status.ChatGroup}
 }
 
 func (v *overviewView) withoutTrouble(r *request, t trouble) (answer verdict) {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"smppbridge/cluster"
+	"smppbridge/cmd/smppbridged/internal/service"
 	"smppbridge/configs/textfile"
 	"smppbridge/store"
 )
@@ -76,10 +77,14 @@ func (n *Node) alone() bool {
 // until the node has applied all committed entries. The components that start afterwards need
 // an up-to-date store.
 func (n *Node) awaitMembership(ctx context.Context) error {
+	restoreURL := n.restoreURL()
+	defer service.Background(n.postWaiting).Wait()
 	return n.await(ctx, "the cluster", func(ctx context.Context) error {
 		member, voter := n.membership()
 		err := n.Cluster.Ready()
 		switch {
+		case err != nil && n.isEmpty() && n.isStandalone():
+			return textfile.Errorf("this node has no data: restore a backup as in %s, or set `cluster.bootstrap: true` to start without one; a new member must be joined instead", restoreURL)
 		case err != nil && !member && !errors.Is(err, cluster.ErrRemoved):
 			return textfile.Errorf("%w: to add this node, run `smppctl cluster join %s %s` on a member", err, n.opts.NodeID, n.Cluster.Addr())
 		case err != nil && !errors.Is(err, store.ErrFull):

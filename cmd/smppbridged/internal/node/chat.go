@@ -9,11 +9,15 @@ import (
 // newNotifier returns the part of the leader that posts serious problems to a chat group. The
 // node keeps it for the daily post.
 func newNotifier(n *Node) *notify.Notifier {
-	n.notifier = notify.New(notify.Options{
+	n.notifier = notify.New(notifyOptions(n))
+	return n.notifier
+}
+
+func notifyOptions(n *Node) notify.Options {
+	return notify.Options{
 		Config: n.opts.Notify, Node: n.opts.NodeID, Cluster: n.Cluster, Store: n.Store, Problems: n.problems.List,
 		Log: n.log, Metrics: n.Registry, Every: n.opts.NotifyEvery, Dial: n.opts.Host.Dial,
-	})
-	return n.notifier
+	}
 }
 
 // NewDailyPost returns the task that posts yesterday's figures to the chat group.

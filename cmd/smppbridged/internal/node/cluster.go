@@ -9,6 +9,7 @@ import (
 
 	"smppbridge/cluster"
 	"smppbridge/cluster/gather"
+	"smppbridge/cmd/smppbridged/internal/backups"
 	"smppbridge/cmd/smppbridged/internal/drain"
 	"smppbridge/store"
 )
@@ -69,6 +70,7 @@ func (n *Node) startCluster(context.Context) error {
 		return err
 	}
 	applied, _ := n.Store.Applied()
+	n.startedEmpty = applied == 0
 	started, err := n.opts.Host.startCluster(cfg, n.Store)
 	if err != nil {
 		return err
@@ -76,11 +78,11 @@ func (n *Node) startCluster(context.Context) error {
 	n.Cluster, n.opts.NodeID = started, started.ID()
 	n.Teardown.AddSlow("cluster", raftWithin, teardownWithin, n.Cluster.Shutdown)
 	n.Teardown.Add("leave", leaveWithin, n.leave)
-	n.Registry.MustRegister(newClusterCollector(started, n.Store))
+	n.Registry.MustRegister(newClusterCollector(started, n.Store), backups.Metric(n.Store, started.Now))
 	n.Drainer = drain.New(drain.Config{Cluster: started, Store: n.Store, Ready: n.Ready, Log: n.log})
 	n.Registry.MustRegister(n.Drainer.Metric())
 	n.audit.Open(n.Cluster, n.Store)
-	n.admin.guard.Attach(n.Store, started, started.Now, func() bool { return applied == 0 || n.admin.awaitsVote() })
+	n.admin.guard.Attach(n.Store, started, started.Now, func() bool { return n.startedEmpty || n.admin.awaitsVote() })
 	n.problems = newProblemMonitor(n)
 	n.markOpened()
 	if opened := n.opts.Host.Opened; opened != nil {

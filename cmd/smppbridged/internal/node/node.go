@@ -10,6 +10,7 @@
 //	admin*.go                     the admin listener; its handlers are in package admin
 //	senders.go                    the client for each kind of route
 //	cluster*.go, await.go         Raft and membership
+//	empty_start.go                what the operator learns when the node starts without data
 //	policy*.go, reload.go         loading and changing the policy
 package node
 
@@ -77,6 +78,7 @@ type Options struct {
 	Inherited       []*os.File                       // sockets that systemd kept from the previous process
 	RegisterMetrics func(prometheus.Registerer)      // adds the metrics of the caller; may be nil
 	DefaultID       bool                             // lets a node_id in the data directory override NodeID
+	AwaitsJoin      bool                             // is set by the dev command, whose nodes form a cluster on loopback
 	// AmendPolicy is set by the dev command. It edits a policy that the user has changed, which Policy then does not replace.
 	AmendPolicy func(doc []byte) []byte
 	// APIAnyPort lets the HTTP API choose a free loopback port if api.listen is taken.
@@ -104,6 +106,8 @@ type Node struct {
 	draining atomic.Bool
 	waits    atomic.Pointer[error] // reason why startup is waiting, or nil
 	systemd  *systemdUnit
+
+	startedEmpty bool // whether the state file had no entry of the Raft log at startup
 
 	logLevel    *loglevel.Handler
 	PolicyInUse atomic.Pointer[configs.Policy] // nil until the bridge loads a policy
@@ -210,6 +214,7 @@ func components(n *Node) []component {
 		{"cluster", n.startCluster},
 		{"membership", n.awaitMembership},
 		{"users", n.admin.trustUsers},
+		{"chat group", n.recordCreation},
 		{"policy", n.seedPolicy},
 		{"credentials", n.startCredentials},
 		{"API client", n.startSender},

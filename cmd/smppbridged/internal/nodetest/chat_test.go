@@ -1,6 +1,7 @@
 package nodetest
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
 	"net/http"
@@ -101,9 +102,7 @@ func TestEmptyBalanceIsPostedOnceAndRecovers(t *testing.T) {
 
 // reports returns the daily posts about a day.
 func (g *chatGroup) reports(day journal.Day) []string {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	return slices.DeleteFunc(slices.Clone(g.texts), func(post string) bool { return !strings.Contains(post, "【日报】"+day.String()) })
+	return g.with("【日报】" + day.String())
 }
 
 func TestDailyPostCountsYesterday(t *testing.T) {
@@ -199,5 +198,78 @@ func TestDailyPostTellsOfAStoppedNode(t *testing.T) {
 		s.Start()
 		s.Eventually("the next post", func() bool { return len(group.reports(today)) > 0 })
 		wantTexts(t, group.reports(today)[0], "网关约有 24 小时未运行")
+	})
+}
+
+// with returns the posts that contain the text.
+func (g *chatGroup) with(text string) []string {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return slices.DeleteFunc(slices.Clone(g.texts), func(post string) bool { return !strings.Contains(post, text) })
+}
+
+func TestStartWithoutDataIsPostedOnce(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		const restore = "/manual/recovery.md#my-only-server-has-died"
+		var group chatGroup
+		s := StartSystem(t, group.connect(t), func(o *node.Options) { o.HTTP.Listen = FreeAddr(t) })
+		wantPosts := func(what string, count int) {
+			t.Helper()
+			time.Sleep(30 * s.Opts.NotifyEvery)
+			Want(t, "posts after "+what, len(group.with("http://"+s.Opts.HTTP.Listen+restore)), count)
+		}
+		s.restart()
+		wantPosts("a first start that ended before its post", 1)
+		s.restart()
+		wantPosts("a restart", 1)
+		s.Stop()
+		s.Opts.DataDir = t.TempDir()
+		s.Start()
+		wantPosts("a loss of the data", 2)
+		Want(t, "posts about a new cluster", len(group.with("【新建集群】")), 2)
+		s.Stop()
+
+		s.Opts.DataDir = t.TempDir()
+		s.Opts.Cluster.Bootstrap = false
+		robot, _ := os.ReadFile(s.Opts.Notify.URLFile)
+		write(t, s.Opts.Notify.URLFile, string(robot)+"x")
+		defer service.Background(func(ctx context.Context) { _, _ = node.Start(ctx, s.Opts) }).Wait()
+		wantPosts("refusals by the robot", 2)
+		write(t, s.Opts.Notify.URLFile, string(robot))
+		wantPosts("a start that waits", 3)
+		wantTexts(t, group.with(restore)[2], "bootstrap: true", "!cluster join")
+		_, reason := s.Ask(http.MethodGet, "/readyz", "")
+		wantTexts(t, reason, restore, "bootstrap: true", "!cluster join")
+	})
+}
+
+func TestMissedScheduledBackupsAreAWarning(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		var group chatGroup
+		s := StartSystem(t, group.connect(t), func(o *node.Options) { o.Notify.DailyAt = "00:00" })
+		report := func(body string) { rootOf(s).expect(200, "POST /v1/cluster/backups "+body) }
+		wantWarning := func(what string, after time.Duration, want bool) {
+			t.Helper()
+			s.Stop()
+			time.Sleep(after)
+			s.Start()
+			Want(t, "BackupOld "+what, listsProblem(decoded[adminapi.Problems](s, "/v1/problems"), "BackupOld", ""), want)
+		}
+		s.Eventually("a daily post says that no backup is known", func() bool { return len(group.with("尚无备份记录")) > 0 })
+		rootOf(s).expect(400, `POST /v1/cluster/backups {"schedule":"daily"}`)
+		report(`{"saved":true}`)
+		wantWarning("without a schedule", 48*time.Hour, false)
+		report(`{"saved":true,"schedule":"on"}`)
+		saved := time.Now().In(configs.ChinaTime).Format("2006-01-02 15:04")
+		wantWarning("after 35 hours", 35*time.Hour, false)
+		wantWarning("after 36 hours", time.Hour+time.Minute, true)
+		wantWarning("on the next day", 24*time.Hour, true)
+		s.Eventually("a daily post has the warning", func() bool { return len(group.with("【警告】已设置定时备份，但已有 60 小时")) > 0 })
+		wantTexts(t, group.with("已有 60 小时")[0], "最近一次备份："+saved)
+		report(`{"saved":true}`)
+		wantWarning("after a manual backup", 0, false)
+		wantWarning("37 hours after a manual backup", 37*time.Hour, true)
+		report(`{"schedule":"off"}`)
+		wantWarning("after the schedule's end", 0, false)
 	})
 }

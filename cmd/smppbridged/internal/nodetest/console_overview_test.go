@@ -3,7 +3,9 @@ package nodetest
 import (
 	"strings"
 	"testing"
+	"time"
 
+	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/smpp"
 	"smppbridge/store"
 )
@@ -40,7 +42,7 @@ func TestConsoleListsTheFirstStepsUntil100Messages(t *testing.T) {
 		guest.browse(200, "/").shows("Add the first user</a>", "!Send a test</a><p>", "!Connect a client</a>")
 		c.MustSubmit(Phone, "hello")
 		guest.browse(303, "/resume", "kind", "account", "name", "test") // A change empties the console's cache.
-		guest.browse(200, "/").shows("!Add the first user")
+		guest.browse(200, "/").shows("!Add the first user", "No backup is known", "No chat group is set")
 		c.MustSubmit(Phone, "hello")
 		s.importAll()
 		newest := guest.browse(200, "/messages?account=test")
@@ -53,11 +55,13 @@ func TestFirstStepsHaveTheChatGroupAndABackup(t *testing.T) {
 	InFakeTime(t, func(t *testing.T) {
 		s := StartSystem(t)
 		userAt(t, s.HTTPAddr.String()).browse(200, "/").shows("Connect a chat group</a>", "Make the first backup</a>")
-		s.admin("GET", "/v1/cluster/snapshot")
-		s.Eventually("the backup is recorded", func() bool { return s.Store.RecordCount("backup") > 0 })
+		s.admin("GET", "/v1/cluster/snapshot?will_report=true")
+		time.Sleep(time.Second)
+		Want(t, "a download that was not reported counts", decoded[adminapi.Status](s, "/v1/status").BackedUp, false)
+		rootOf(s).expect(200, `POST /v1/cluster/backups {"saved":true}`)
 		new(chatGroup).connect(t)(&s.Opts)
 		s.restart()
-		userAt(t, s.HTTPAddr.String()).browse(200, "/").shows("Connect a chat group</b>", "Make the first backup</b>")
+		userAt(t, s.HTTPAddr.String()).browse(200, "/").shows("Connect a chat group</b>", "Make the first backup</b>", "Last known backup: 20", "!No chat group")
 	})
 }
 

@@ -12,6 +12,7 @@ import (
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/alerts"
 	"smppbridge/cmd/internal/wording"
+	"smppbridge/cmd/smppbridged/internal/backups"
 	"smppbridge/cmd/smppbridged/internal/lookup"
 	"smppbridge/configs"
 	"smppbridge/store/journal"
@@ -28,6 +29,7 @@ const (
 func (d *Daily) report(ctx context.Context, day journal.Day) string {
 	text := heading(d.words, d.opts.Node) + "\n\n" + d.words.Text("notify.daily", day) + "\n"
 	text += strings.Join(slices.Concat(d.figures(ctx, day), d.downtime(day)), "\n")
+	text += "\n" + d.words.LastBackup(backups.Read(d.opts.Store))
 	silent, err := d.silentAccounts(ctx, day)
 	if err != nil && !errors.Is(err, lookup.ErrNoJournal) {
 		text += "\n" + d.words.Text("notify.daily.silent.unknown")

@@ -6,6 +6,7 @@
 //
 //	notify.go      decides what to post
 //	backlog.go     decides what to post when a backlog ends
+//	empty_start.go posts that a node has started without data
 //	daily.go       makes the daily post, from any member
 //	daily_text.go  collects its figures
 //	daily_silent.go finds the accounts that have stopped sending
@@ -121,6 +122,8 @@ type term struct {
 	failed        bool // whether the last post failed
 	failedUnsaved bool // whether the registry says otherwise
 	retryAt       int  // no post is made before this round
+
+	creationPosted bool // whether this term has posted that the cluster is new
 }
 
 func (n *Notifier) newTerm() term {
@@ -189,11 +192,12 @@ func (t *term) round(ctx context.Context) error {
 	t.rounds++
 	changes := append(t.started(list), t.ended(list)...)
 	changes = changes[:min(len(changes), maxChanges)]
-	hasNoNews := !t.failed && len(changes) == 0
+	creation := t.creation()
+	hasNoNews := !t.failed && len(changes) == 0 && creation == ""
 	if hasNoNews || t.rounds < t.retryAt {
 		return nil
 	}
-	err = t.post(ctx, t.text(changes))
+	err = t.post(ctx, t.text(creation, changes))
 	t.failed = err != nil
 	t.failedUnsaved = t.failed != t.failureIsStored()
 	if t.failed {
@@ -202,6 +206,7 @@ func (t *term) round(ctx context.Context) error {
 		return err
 	}
 	t.failing.Set(0)
+	t.creationPosted = t.creationPosted || creation != ""
 	for _, c := range changes {
 		t.note(c)
 	}
@@ -357,10 +362,13 @@ func (t *term) ended(list adminapi.Problems) (changes []change) {
 }
 
 // text returns the post for the changes.
-func (t *term) text(changes []change) string {
+func (t *term) text(creation string, changes []change) string {
 	text := heading(t.words, t.opts.Node)
 	if t.failed {
 		text += "\n\n" + t.words.Text("notify.again")
+	}
+	if creation != "" {
+		text += "\n\n" + creation
 	}
 	for i, c := range changes {
 		more := "\n\n" + t.words.Text("notify.more", len(changes)-i)
@@ -374,12 +382,17 @@ func (t *term) text(changes []change) string {
 
 func (t *term) save(ctx context.Context) error {
 	put := &store.Put{}
-	isSaved := len(t.unsaved) == 0 && !t.failedUnsaved
+	_, creationIsPending := t.opts.Store.Record(createdSpace, createdKey)
+	creationUnsaved := t.creationPosted && creationIsPending
+	isSaved := len(t.unsaved) == 0 && !t.failedUnsaved && !creationUnsaved
 	if isSaved || t.opts.Store.ClusterVersion() < store.Since(put) {
 		return nil
 	}
 	if t.failedUnsaved {
 		put.Items = append(put.Items, failureItem(t.failed))
+	}
+	if creationUnsaved {
+		put.Items = append(put.Items, store.PutItem{Space: createdSpace, Key: createdKey})
 	}
 	for key := range t.unsaved {
 		sentence := store.PutItem{Space: spaceOf(key), Key: key}

@@ -268,3 +268,25 @@ func TestAllClearOfABacklogWithARemainder(t *testing.T) {
 		})
 	}
 }
+
+func TestNewClusterIsPostedOnce(t *testing.T) {
+	g := newGroup(t)
+	const link = "http://node/restore"
+	if err := RecordCreation(t.Context(), g.opts.Cluster, g.opts.Store, link); err != nil {
+		t.Fatal(err)
+	}
+	nextLeader := func() {
+		t.Helper()
+		if err := g.save(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		g.term = g.newTerm()
+	}
+	g.refusal = errors.New("refused")
+	g.expect(retryAfter+1, link, link)
+	nextLeader()
+	g.refusal = nil
+	g.expect(20, link)
+	nextLeader()
+	g.expect(20)
+}

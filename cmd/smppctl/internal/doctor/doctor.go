@@ -98,8 +98,9 @@ type doctor struct {
 	Options
 	report
 	cfg     *configs.Node
-	written *configs.Node  // cfg before its paths were resolved
-	running adminapi.Setup // zero if the node is not running
+	written *configs.Node     // cfg before its paths were resolved
+	running adminapi.Setup    // zero if the node is not running
+	backups *adminapi.Backups // nil unless the running node tells
 
 	document []byte            // the valid content of the policy file, or nil
 	policy   *configs.Policy   // the policy in force, or else the file's; nil if both are unknown
@@ -136,6 +137,9 @@ func Run(ctx context.Context, o Options) []Finding {
 	}
 	if d.cfg.Notify.URLFile == "" {
 		d.add(Warn, "notify", d.text("doctor.nobody_told"), d.text("doctor.nobody_told.advice"))
+	}
+	if d.backups != nil {
+		d.ok("backup", d.words().LastBackup(*d.backups))
 	}
 	keys := d.checkSecrets()
 	d.compareKeys()
@@ -181,13 +185,14 @@ func (d *doctor) checkNode(ctx context.Context) {
 		d.running = adminapi.Setup{DataDir: d.cfg.DataDir, Listeners: adminapi.ListenersOf(d.cfg)}
 	}
 	d.sources = status.ReportSources
+	d.backups = status.Backups
 	advice := d.sprintf("Run `smppctl cluster status`, and read the log: journalctl -u smppbridged")
 	switch {
 	case d.running.DataDir == "":
 		d.ok("node", d.sprintf("no node answers at %s; checking whether one can start", node.Addr))
 	case d.running.DataDir != d.cfg.DataDir:
 		d.add(Fail, "node", d.sprintf("the node at %s uses another data_dir, %s", node.Addr, d.running.DataDir), d.sprintf("Stop that node, or give this node other ports."))
-		d.running, d.sources = adminapi.Setup{}, nil
+		d.running, d.sources, d.backups = adminapi.Setup{}, nil, nil
 	case status.Ready != "ready":
 		d.add(Fail, "node", d.sprintf("the node is not ready: %s", status.Ready), advice)
 	case status.Warning != "":

@@ -403,7 +403,16 @@ func (s *firstSetup) sayNextSteps(folder *setup.Folder, password string) {
 	if folder.Node.Notify.URLFile == "" {
 		s.say("nobody_told")
 	}
+	s.say("backup", backupCommand(folder))
 	s.say(cli.TerminalOrPipe(s.Cmd.OutOrStdout(), "move.console", "move"))
+}
+
+// backupCommand returns the command that schedules the backups of the folder's node.
+func backupCommand(folder *setup.Folder) string {
+	if folder.Service {
+		return "sudo smppctl backup DIR --schedule"
+	}
+	return cli.ShellWord(os.Args[0]) + " backup DIR --schedule --config " + cli.ShellWord(folder.Path(setup.ConfigFile))
 }
 
 // DaemonProgram returns the name of smppbridged, in the folder from which the user called smppctl.

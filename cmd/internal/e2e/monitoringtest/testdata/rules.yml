@@ -399,3 +399,19 @@ tests:
             exp_annotations:
               summary: The cluster has no leader; no message is accepted or sent.
               runbook: http://b/manual/configs/RUNBOOK.md#no-leader
+  - name: a scheduled backup is missing after 36 hours, until one succeeds
+    interval: 1m
+    input_series:
+      - {series: 'smppbridge_backup_awaited_seconds{instance="a"}', values: 129000+60x19 0+60x10}
+      - {series: 'smppbridge_backup_awaited_seconds{instance="b"}', values: 129000+60x19 0+60x10}
+      - {series: 'smppbridge_backup_awaited_seconds{instance="not joined"}', values: 0x30}
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="SmppbridgeBackupOld"})
+        eval_time: 10m
+        exp_samples: []
+      - expr: count(ALERTS{alertname="SmppbridgeBackupOld",alertstate="firing",severity="warn"})
+        eval_time: 11m
+        exp_samples: [{labels: '{}', value: 1}]
+      - expr: count(ALERTS{alertname="SmppbridgeBackupOld"})
+        eval_time: 21m
+        exp_samples: []
