@@ -88,7 +88,7 @@ func (q *backlog) releaseHeld(routes *routeStates, now time.Time) {
 	for w, at := range q.waiting {
 		if w.held && routes.hasRoom(w, now) {
 			delete(q.waiting, w)
-			w.held, w.avoids = false, ""
+			w.held = false
 			q.waitFrom(w, at)
 		}
 	}

@@ -91,7 +91,6 @@ func (pl *planner) fillCall(dr *roundPlan, q *backlog, i int, r *policy.Route) (
 	c.members = slices.Grow(c.members, min(maxCount, len(q.ready)-i)-1)
 	phones := map[string]bool{provider.BareNumber(first.Message.Phone): true}
 	taken := []int{i}
-	returning := pl.routes.hasFailed(first.Number, r) // The other routes are busy.
 	// An advertisement would keep the others from moving.
 	mayMove := first.Status.Attempt != 0 || pl.routes.onlyRetries(r)
 	advertises := mayMove && first.offersOptOut()
@@ -112,7 +111,6 @@ func (pl *planner) fillCall(dr *roundPlan, q *backlog, i int, r *policy.Route) (
 		isAlike := p.template == first.template && p.group() == first.group() && p.preferred == first.preferred &&
 			p.Status.Blocked == first.Status.Blocked
 		fits := p.state == notTried && isAlike && !p.Status.Alone && !phones[phone]
-		fits = fits && (returning || !pl.routes.hasFailed(p.Number, r))
 		fits = fits && (!mayMove || p.offersOptOut() == advertises)
 		if fits && !pl.routes.risksAlone(p, r, dr.now) && !pl.routes.isSuspect(p, r) {
 			phones[phone], p.state = true, inCall

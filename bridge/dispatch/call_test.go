@@ -30,7 +30,7 @@ func TestMessagesThatShareACall(t *testing.T) {
 		},
 		{
 			name: "one has just failed on the route", phones: []int{1, 2, 3}, want: "SMS_3:2 SMS_3:1",
-			second: func(r *rig, n store.Number) { r.routes.failed[n] = []string{"a1"} },
+			second: func(r *rig, n store.Number) { r.failOn("a1", n) },
 		},
 	} {
 		inRigWith(t, tt.name, rigPolicy, func(t *testing.T, r *rig) {

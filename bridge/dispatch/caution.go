@@ -42,14 +42,14 @@ func (k *caution) startRound(breaker *circuit, now time.Time) {
 // caller must hold s.mu.
 //
 // If only some calls hang, they hold back those that would succeed, so their timeouts come in a row
-// and open the circuit. That saves the messages that have another way, but only delays the others.
+// and open the circuit. That saves the messages that have a backup route, but only delays the others.
 // For these, the calls from before the last answer do not count.
 func (s *routeStates) cautionIsFull(w group, r *policy.Route) bool {
 	k := &s.get(r).caution
 	if !k.active || k.allowed > 0 {
 		return false
 	}
-	return k.allowed+k.old <= 0 || s.groupHasOtherWay(w, r, nil)
+	return k.allowed+k.old <= 0 || s.groupHasBackup(w, r, "")
 }
 
 // begin counts a planned call.
@@ -102,7 +102,7 @@ func (s *routeStates) risks(p *plannedMessage, r *policy.Route, now time.Time) b
 // cannotOpen reports whether the circuit has already counted the phone of a call, and would ignore its
 // failure. The caution ignores it too, or one phone could hold up all others. The caller must hold s.mu.
 func (s *routeStates) cannotOpen(x *routeState, c *call) bool {
-	return len(x.outages) > 0 && slices.Contains(x.outages, c.members[0].phone()) && !s.hasOtherWay(c, nil)
+	return len(x.outages) > 0 && slices.Contains(x.outages, c.members[0].phone()) && !s.hasBackup(c, "")
 }
 
 // risksAlone reports whether the caution of route r keeps p out of batches.

@@ -297,7 +297,7 @@ func TestMessagesDoNotReturnToAFailedRouteForACaution(t *testing.T) {
 		r.routes.monitor = liveness.NewMonitor(r, nil, r.node.Steady)
 		r.stateOf("a2").caution.running = circuitFailures
 		for _, n := range r.accept("any", "久hello", backlogReads+100) {
-			r.routes.failed[n] = []string{"a1"}
+			r.failOn("a1", n)
 		}
 		notice := r.acceptTo("any", "知hello", 9)
 		for range 2 {

@@ -3,7 +3,6 @@ package dispatch
 import (
 	"iter"
 	"slices"
-	"strings"
 	"time"
 
 	"smppbridge/bridge/policy"
@@ -13,16 +12,15 @@ import (
 // A group identifies messages that have the same choice of routes.
 type group struct {
 	policy.RouteChoice
-	refused  bool   // whether the provider refused the previous attempt to send these messages
-	held     bool   // whether they wait for the caution of a route
-	avoids   string // if held: the routes on which they have just failed, separated by blanks
+	refused  bool // whether the provider refused the previous attempt to send these messages
+	held     bool // whether they wait for the caution of a route
 	move     move
 	abroad   bool
 	assigned *policy.Route // route chosen by a percentage split of the traffic, or nil
 }
 
 func (p *plannedMessage) group() group {
-	return group{RouteChoice: p.routes, refused: p.refused, held: p.held, avoids: p.avoids, move: p.move, abroad: p.abroad(), assigned: p.assigned}
+	return group{RouteChoice: p.routes, refused: p.refused, held: p.held, move: p.move, abroad: p.abroad(), assigned: p.assigned}
 }
 
 // phone returns the recipient's phone number in a form that is unique across countries.
@@ -38,16 +36,25 @@ const (
 	rankUnusable
 )
 
+// A failedRule says how to rank the routes on which a message has just failed.
+type failedRule bool
+
+const (
+	avoidFailed failedRule = true
+	allowFailed failedRule = false // unless they have given up the message
+)
+
 // rank returns how well a route suits a message. The caller must hold s.mu.
-func (s *routeStates) rank(r *policy.Route, w group, failed []string) int {
-	switch x := s.get(r); {
+func (s *routeStates) rank(r *policy.Route, w group, rule failedRule) int {
+	x, hasFailed := s.get(r), listed(w.move.failed, r)
+	switch {
 	case x.paused || !x.circuit.closed() && !x.circuit.exempt.covers(w):
 		return rankUnusable
 	case listed(w.move.excluded, r) && s.hasBetterRoute(w, r):
 		return rankUnusable
-	case slices.Contains(failed, r.Name) || listed(w.move.rejectedBy, r):
+	case hasFailed && rule == avoidFailed || listed(w.move.rejectedBy, r):
 		return rankFailed
-	case listed(w.move.left, r) && x.unaccepted.givesUp(s.node.Steady()):
+	case hasFailed && w.move.givenUp && x.unaccepted.givesUp(s.node.Steady()):
 		return rankFailed
 	case !x.circuit.closed():
 		return rankExempt
@@ -58,20 +65,20 @@ func (s *routeStates) rank(r *policy.Route, w group, failed []string) int {
 // healthy yields the best routes for a message, even if they have no free capacity. Routes are
 // compared by rank, and then by their configured priority. If w.assigned has the best rank,
 // healthy yields only that route. The caller must hold s.mu.
-func (s *routeStates) healthy(w group, failed []string) iter.Seq2[*policy.Route, *routeState] {
+func (s *routeStates) healthy(w group, rule failedRule) iter.Seq2[*policy.Route, *routeState] {
 	best, priority := rankUnusable, 0
 	for r := range w.All() {
-		if rank := s.rank(r, w, failed); rank < best || rank == best && priorityOf(r) < priority {
+		if rank := s.rank(r, w, rule); rank < best || rank == best && priorityOf(r) < priority {
 			best, priority = rank, priorityOf(r)
 		}
 	}
 	return func(yield func(*policy.Route, *routeState) bool) {
-		if r := w.assigned; r != nil && best != rankUnusable && s.rank(r, w, failed) == best {
+		if r := w.assigned; r != nil && best != rankUnusable && s.rank(r, w, rule) == best {
 			yield(r, s.get(r))
 			return
 		}
 		for r := range w.All() {
-			if best != rankUnusable && priorityOf(r) == priority && s.rank(r, w, failed) == best && !yield(r, s.get(r)) {
+			if best != rankUnusable && priorityOf(r) == priority && s.rank(r, w, rule) == best && !yield(r, s.get(r)) {
 				return
 			}
 		}
@@ -90,7 +97,7 @@ func (s *routeStates) anyWorks(routes iter.Seq[*policy.Route], w group) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for r := range routes {
-		if s.rank(r, w, nil) != rankUnusable {
+		if s.rank(r, w, allowFailed) != rankUnusable {
 			return true
 		}
 	}
@@ -104,7 +111,11 @@ func (s *routeStates) hasRoom(w group, now time.Time) bool {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for r, x := range s.healthy(w, strings.Fields(w.avoids)) {
+	rule := allowFailed
+	if w.held { // A caution sends no message back to a failed route.
+		rule = avoidFailed
+	}
+	for r, x := range s.healthy(w, rule) {
 		stillHeld := w.held && s.cautionIsFull(w, r)
 		if x.room(r, now) > 0 && !s.paced(x, w.refused) && !stillHeld {
 			return true
@@ -132,25 +143,24 @@ func (s *routeStates) choose(p *plannedMessage, now time.Time) *policy.Route {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	failed := s.failed[p.Number]
-	if p.preferred != nil && s.canUsePreferred(p, failed, now) {
+	if p.preferred != nil && s.canUsePreferred(p, now) {
 		return p.preferred
 	}
-	if best := s.withMostCredit(p, failed, now); best != nil {
+	if best := s.withMostCredit(p, avoidFailed, now); best != nil {
 		return best
 	}
-	for r := range s.healthy(p.group(), failed) {
+	for r := range s.healthy(p.group(), avoidFailed) {
 		if s.holdsBack(p, r, now) {
-			p.held, p.avoids = true, strings.Join(failed, " ")
+			p.held = true
 			return nil
 		}
 	}
-	if len(failed) == 0 {
+	if p.move.failed == "" {
 		return nil
 	}
 	// The first try avoided the routes on which this message failed. If the other routes are
 	// all busy, allow the failed routes too, unless they have given up the message.
-	return s.withMostCredit(p, nil, now)
+	return s.withMostCredit(p, allowFailed, now)
 }
 
 // takes reports whether the healthy route r can start a call with p now. The caller must hold s.mu.
@@ -162,11 +172,11 @@ func (s *routeStates) takes(p *plannedMessage, r *policy.Route, x *routeState, n
 // called its credit. Every route with free capacity first adds its weight to its credit. The
 // route with the highest credit wins. The winner's credit then drops by the sum of the added
 // weights. The caller must hold s.mu.
-func (s *routeStates) withMostCredit(p *plannedMessage, failed []string, now time.Time) *policy.Route {
+func (s *routeStates) withMostCredit(p *plannedMessage, rule failedRule, now time.Time) *policy.Route {
 	var best *policy.Route
 	var bestState *routeState
 	total := 0
-	for r, x := range s.healthy(p.group(), failed) {
+	for r, x := range s.healthy(p.group(), rule) {
 		if !s.takes(p, r, x, now) {
 			continue
 		}

@@ -41,7 +41,7 @@ func TestBestRoutesOfAMessage(t *testing.T) {
 			g := p.group()
 			tt.change(r, &g)
 			var got []string
-			for route := range r.routes.healthy(g, nil) {
+			for route := range r.routes.healthy(g, allowFailed) {
 				got = append(got, route.Name)
 			}
 			if !slices.Equal(got, tt.want) {

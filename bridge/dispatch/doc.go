@@ -34,8 +34,8 @@
 //	budget.go        charges messages to their accounts, and delays them if the budget is spent
 //	commit.go        commits the Begin command, which checks the limits of routes and phone numbers
 //	send.go          makes the calls concurrently
-//	other_way.go     lets a route that accepts nothing give up the messages that have another way
-//	detour.go        lets a message that a backup route has rejected wait for its primary route
+//	failover.go      lets a route that accepts nothing give up the messages that have a backup route
+//	failback.go      lets a message that a backup route has rejected wait for its primary route
 //	doubt.go         makes a refusal uncertain if an earlier call may have sent the message
 //	confirmed.go     counts an unanswered call as a success once a report or query confirms it
 //	feedback.go      uses the answer to update the circuit breaker (circuit.go) and rate (rate.go)
@@ -43,7 +43,8 @@
 //	refusal.go       decides whether refusals affect only some messages or the whole Alibaba Cloud account
 //	suspects.go      keeps the phones, templates and carriers that got an internal error from harming other messages
 //	one_by_one.go    splits refused batches, and disables batches if the access key may not send them
-//	failover.go      schedules retries and moves failed messages to another route
+//	retry.go         schedules retries, immediately if another route is healthy
+//	move.go          remembers the routes that a waiting message has left
 //	limits.go        fails messages that would expire before a limit resets, and postpones promotions at night
 //	record.go        commits the outcomes with the Finish command
 //	group_commit.go  collects messages for up to 60 ms under a steady load, so that fewer commits are needed

@@ -2,140 +2,176 @@ package dispatch
 
 import (
 	"cmp"
-	"math/rand/v2"
+	"errors"
 	"slices"
 	"time"
 
-	"smppbridge/bridge/outcome"
+	"smppbridge/bridge/internal/fault"
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/provider"
+	"smppbridge/bridge/template"
+	"smppbridge/configs"
 	"smppbridge/store"
 )
 
+// A route that accepts nothing gives up the messages that have a backup route. README.md has the rules.
 const (
-	maxBackoff = time.Minute // maximum backoff between two attempts
-	maxFailed  = 10_000      // maximum number of messages in routeStates.failed
+	giveUpAfter = 10 * time.Second // of retries without an accepted call
+	errTestMode = "058"
 )
 
-// planRetry schedules the retry of an API call that the provider definitely did not execute.
-func (s *routeStates) planRetry(o *store.Outcome, c *call, a *provider.Answer, now time.Time) {
-	o.Alone = c.mustSplit(a)
-	if o.Alone && isRefusal(a) {
-		// The provider refused a batch, so its messages are retried one by one. No error code
-		// is recorded, because it is unknown which message caused the refusal.
-		o.Err, o.DueAt = "", now.Add(a.After).UnixMilli()
-		return
-	}
-	o.DueAt = now.Add(s.retryAfter(c, a)).UnixMilli()
+// The type "unaccepted" holds the calls since a route's last acceptance that surely sent nothing.
+type unaccepted struct {
+	rejected   failedPhones
+	firstRetry time.Time
+	lastMove   time.Time // of a retried message
 }
 
-// retryAfter returns the delay before a failed API call is retried. The first rule that applies
-// wins:
-//   - If the route has a problem and another route is healthy, there is no delay.
-//   - If Answer.After is set, it is the delay.
-//   - Otherwise the delay is an exponential backoff, which ends when the message may move.
-func (s *routeStates) retryAfter(c *call, a *provider.Answer) time.Duration {
+// givesUp reports whether the route has just given up a retried message. Without new messages this
+// lapses, so that those in a slow backup route's queue find out that the route works again.
+func (u *unaccepted) givesUp(now time.Time) bool { return now.Sub(u.lastMove) < giveUpAfter }
+
+// onlyRetries reports whether route r has asked for a retry since its last acceptance.
+func (s *routeStates) onlyRetries(r *policy.Route) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if a.Account || a.Outage || a.ProviderOnly || c.moves {
-		if s.moveToOtherRoute(c, a) {
-			return 0
+	return !s.get(r).unaccepted.firstRetry.IsZero()
+}
+
+// A verdict says what the backup routes of a call's messages change about its answer.
+type verdict struct {
+	lost     bool          // the call is uncertain, and counts as a failure whatever its code or phone
+	mayMove  bool          // the call sent nothing, and the route may be at fault
+	moves    bool          // the route gives up the messages
+	patience time.Duration // if positive: the time until it does
+	excludes bool          // only a better route keeps the rejection from being final; see move.excluded
+}
+
+// failed reports whether the answer is a failure for the route's circuit.
+func (c *call) failed(a *provider.Answer) bool { return a.Outage || c.lost }
+
+// judge sets the verdict of a call. It needs the provider's own answer: a refusal that we doubt
+// shows that the route works.
+//
+// A refused batch is no failure: five lists with a bad number are no outage. A new leader knows a
+// message that was moving only by its err. Without a backup route, the next rejection ends that message.
+func (l *leadership) judge(c *call, id store.AttemptID, a *provider.Answer) {
+	inTestMode := a.Kind == store.OutcomeRejected && a.Err == errTestMode && !errors.Is(a.Cause, fault.ErrStays)
+	c.mayMove = (routeMayBeAtFault(a) || inTestMode) && !l.isPromotion(c) && !l.wasInPartlySentBatch(c, a)
+	s := l.routes
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	x := s.states[c.route.Name]
+	s.firstAttempt = min(cmp.Or(s.firstAttempt, id), id)
+	if inTestMode && !s.canFailBack(c) { // Test mode starts no failover, but must not prevent a failback.
+		c.mayMove = false
+	}
+	switch {
+	case a.Kind == store.OutcomeAccepted:
+		x.unaccepted = unaccepted{}
+	case a.Kind == store.OutcomeUncertain:
+		c.lost = s.hasBackup(c, "")
+	case !c.mayMove:
+	case len(c.members) > 1 && !a.Whole:
+		// The members wait for queries. Later messages go singly, which avoids that wait.
+		if s.hasBackup(c, "") || s.canFailBack(c) {
+			x.singly[c.key.template] = true
 		}
+	case a.Kind == store.OutcomeRejected:
+		s.judgeRejection(x, c, a)
+	default:
+		s.judgeRetry(x, c)
 	}
-	s.forgetFailuresLocked(c)
-	tries := 0
+}
+
+// judgeRejection decides whether a rejection that may be the route's fault is final. The caller must hold s.mu.
+func (s *routeStates) judgeRejection(x *routeState, c *call, a *provider.Answer) {
 	for i := range c.members {
-		tries = max(tries, int(c.members[i].Status.Tries))
+		x.unaccepted.rejected.add(c.members[i].phone())
 	}
-	delay := backoff(c.members[0].Number, tries)
-	if c.patience > 0 {
-		delay = min(delay, c.patience+time.Millisecond) // A due time is rounded down.
+	p := &c.members[0]
+	movedByOldLeader := c.repeats(a) && p.Status.Attempt < s.firstAttempt
+	failsOver := (x.unaccepted.rejected.full() || movedByOldLeader) && s.hasBackup(c, "")
+	c.moves = failsOver || c.canReturnToOrigin()
+	if !c.rejectionMoves(a) && s.hasBetterRoute(p.group(), c.route) {
+		c.moves = true
+		c.excludes = true
 	}
-	return cmp.Or(a.After, delay)
 }
 
-// rejectionMoves reports whether the answer is a rejection after which the messages try another route.
-func (c *call) rejectionMoves(a *provider.Answer) bool {
-	return a.Kind == store.OutcomeRejected && (c.moves || a.ProviderOnly && c.hasOtherProvider())
+// judgeRetry moves no message back to a route on which it has just failed. The caller must hold s.mu.
+func (s *routeStates) judgeRetry(x *routeState, c *call) {
+	now := s.node.Steady()
+	if x.unaccepted.firstRetry.IsZero() {
+		x.unaccepted.firstRetry = now
+	}
+	if s.hasBackup(c, c.members[0].move.failed) {
+		c.patience = giveUpAfter - now.Sub(x.unaccepted.firstRetry)
+		c.moves = c.patience <= 0
+	}
+	if c.moves {
+		x.unaccepted.lastMove = now
+	}
 }
 
-// hasOtherProvider reports whether another provider could ever send the call's first message. Its
-// route need not be usable now, but it must not have rejected the message.
-func (c *call) hasOtherProvider() bool {
-	for r := range c.members[0].routes.All() {
-		if r.Company() != c.route.Company() && !listed(c.members[0].move.rejectedBy, r) {
+// routeMayBeAtFault reports whether a call surely sent nothing, and not for its message's own sake.
+// It leaves out outages and errors of the account, after which messages move at once.
+func routeMayBeAtFault(a *provider.Answer) bool {
+	switch {
+	case errors.Is(a.Cause, fault.ErrStays):
+		return false
+	case a.Kind == store.OutcomeRejected:
+		return fault.MayConcernRoute(a.Err)
+	}
+	return a.Kind == store.OutcomeRetry && a.LimitEnding == 0 && !a.Outage && !a.Account
+}
+
+// isPromotion reports whether the call's messages advertise. Any refusal of theirs may be an opt-out.
+func (l *leadership) isPromotion(c *call) bool {
+	t := c.members[0].template
+	if t.Class == configs.ClassPromotion || l.current.Load().Doc.IsPromotion(&t.Template) {
+		return true
+	}
+	return slices.ContainsFunc(c.members, func(p plannedMessage) bool { return p.offersOptOut() })
+}
+
+// offersOptOut recognises an advertisement in a template for any text.
+func (p *plannedMessage) offersOptOut() bool {
+	_, _, found := template.FindOptOut(p.original().Text)
+	return found && !p.template.ClassRules.Urgent
+}
+
+// wasInPartlySentBatch reports whether the provider rejects a message after it has sent others of its batch.
+func (l *leadership) wasInPartlySentBatch(c *call, a *provider.Answer) bool {
+	st := &c.members[0].Status
+	if a.Kind != store.OutcomeRejected || !st.Alone {
+		return false
+	}
+	batch, err := l.node.Store.Attempt(st.Attempt)
+	if err != nil {
+		return false
+	}
+	for _, m := range batch.Members {
+		if l.recorder.results.Executed(batch.ID, m.Number) {
 			return true
 		}
 	}
 	return false
 }
 
-// forgetFailures clears the failed routes and the move of each message in c.
-func (s *routeStates) forgetFailures(c *call) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.forgetFailuresLocked(c)
-	for i := range c.members {
-		delete(s.moves, c.members[i].Number)
-	}
+// hasBackup reports whether the call's route could give up its messages now, because another of
+// their routes is usable and has not rejected them. The caller must hold s.mu.
+func (s *routeStates) hasBackup(c *call, except string) bool {
+	return s.groupHasBackup(c.members[0].group(), c.route, except) // The members are of one group.
 }
 
-// forgetFailuresLocked clears only the failed routes. The caller must hold s.mu.
-func (s *routeStates) forgetFailuresLocked(c *call) {
-	for i := range c.members {
-		delete(s.failed, c.members[i].Number)
-	}
-}
-
-// moveToOtherRoute moves the messages of a failed call if each can be retried immediately on a route
-// where it has not just failed, and reports whether it did. To move them, it records the routes to
-// avoid. The caller must hold s.mu.
-func (s *routeStates) moveToOtherRoute(c *call, a *provider.Answer) bool {
-	affectedRoutes := s.affectedRoutes(c, a)
-	for i := range c.members {
-		before := s.failed[c.members[i].Number]
-		// The message may have failed on this route twice. That happens when the other routes
-		// are full.
-		if slices.Contains(before, c.route.Name) && !c.moves {
-			return false
-		}
-		failed := slices.Concat(before, affectedRoutes)
-		w := c.members[i].group()
-		w.refused = isRefusal(a)
-		other := false
-		for r := range s.healthy(w, failed) {
-			other = other || !slices.Contains(failed, r.Name)
-		}
-		if !other {
-			return false
+// groupHasBackup is hasBackup for messages that have no call on the route yet.
+func (s *routeStates) groupHasBackup(w group, route *policy.Route, except string) bool {
+	for r := range w.All() {
+		isOther := r.Name != route.Name && !listed(except, r)
+		if isOther && s.get(r).usable() && !listed(w.move.rejectedBy, r) {
+			return true
 		}
 	}
-	if len(s.failed)+len(c.members) > maxFailed {
-		// Clearing the map bounds its memory. At worst, a message is retried on a route that
-		// just failed.
-		clear(s.failed)
-	}
-	for i := range c.members {
-		n := c.members[i].Number
-		failed := slices.Concat(s.failed[n], affectedRoutes)
-		slices.Sort(failed)
-		s.failed[n] = slices.Compact(failed)
-	}
-	return true
-}
-
-// hasFailed reports whether a message has just failed on r and should use another route.
-func (s *routeStates) hasFailed(n store.Number, r *policy.Route) bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return slices.Contains(s.failed[n], r.Name)
-}
-
-// backoff returns the delay before the next attempt. The delay doubles from outcome.FirstRetry
-// up to maxBackoff. It has up to 25% jitter, so that messages that failed together are not
-// retried together. The jitter depends only on the arguments, so that a simulation is repeatable.
-func backoff(n store.Number, tries int) time.Duration {
-	d := min(outcome.FirstRetry<<min(tries, 10), maxBackoff)
-	jitter := rand.New(rand.NewPCG(uint64(n), uint64(tries)))
-	return d - time.Duration(jitter.Int64N(int64(d)/4))
+	return false
 }

@@ -67,8 +67,8 @@ func (s *routeStates) learnSuccess(x *routeState, c *call, a *provider.Answer, n
 
 // learnOutage handles an API call that got no usable answer. A failure to connect always counts
 // against the route's circuit breaker. A failure after the request was sent counts only once
-// per phone number, because one bad message could be the cause, unless the message has another
-// way. The caller must hold s.mu.
+// per phone number, because one bad message could be the cause, unless the message has a backup
+// route. The caller must hold s.mu.
 func (s *routeStates) learnOutage(x *routeState, c *call, a *provider.Answer, now time.Time) {
 	p, written := &c.members[0], a.Kind != store.OutcomeRetry || isInternalError(a)
 	knownPhone := x.suspects.explain(c, a)
@@ -90,7 +90,7 @@ func (s *routeStates) learnOutage(x *routeState, c *call, a *provider.Answer, no
 	case x.circuit.closed():
 	case !written, *exempt == exemptMainland && !p.abroad():
 		*exempt = exemptNone
-	case closed && c.lost && !x.outages.full(): // That is too little evidence to stop the messages without another way.
+	case closed && c.lost && !x.outages.full(): // That is too little evidence to stop the messages without a backup route.
 		*exempt = exemptUnrefused
 	case closed, *exempt == exemptUnrefused && x.outages.full():
 		*exempt = exemptMainland

@@ -40,17 +40,17 @@ func (s *routeStates) countForProbes(x *routeState, c *call, a *provider.Answer)
 	}
 }
 
-// staysAway reports whether p should stay on its spare routes instead of probing route r. That is so
-// if r has lost a probe, and each spare has since taken few messages and failed none. The caller must
+// staysAway reports whether p should stay on its backup routes instead of probing route r. That is so
+// if r has lost a probe, and each of them has since taken few messages and failed none. The caller must
 // hold s.mu.
 func (s *routeStates) staysAway(p *plannedMessage, r *policy.Route) (stays bool) {
 	own := s.get(r)
 	if own.atLostProbe == nil {
 		return false
 	}
-	for other, x := range s.healthy(p.group(), nil) {
+	for other, x := range s.healthy(p.group(), allowFailed) {
 		tookEnough := x.tally-own.atLostProbe[other.Name] >= messagesPerProbe
-		if !x.usable() || tookEnough || slices.Contains(own.failingSpares, other.Name) {
+		if !x.usable() || tookEnough || slices.Contains(own.failingBackups, other.Name) {
 			return false
 		}
 		stays = true
@@ -58,9 +58,9 @@ func (s *routeStates) staysAway(p *plannedMessage, r *policy.Route) (stays bool)
 	return stays
 }
 
-// findFailingSpares returns the routes whose reports free a probe of route x. It reads the store, so it
+// findFailingBackups returns the routes whose reports free a probe of route x. It reads the store, so it
 // runs once in a round, and not for each waiting message. The caller must hold s.mu.
-func (s *routeStates) findFailingSpares(x *routeState) (names []string) {
+func (s *routeStates) findFailingBackups(x *routeState) (names []string) {
 	if x.atLostProbe == nil || !x.circuit.wantsProbe() {
 		return nil
 	}

@@ -94,7 +94,7 @@ func (m *dispatchMetrics) answered(c *call, id store.AttemptID, a *provider.Answ
 		phones[i] = c.members[i].phone()
 	}
 	counted := *a
-	counted.Outage = a.Outage || c.moves // A spare route must not hide the fault.
+	counted.Outage = a.Outage || c.moves // A backup route must not hide the fault.
 	m.streaks.Called(c.route.Name, phones[0], &counted)
 	if a.Kind == store.OutcomeAccepted {
 		m.streaks.Sent(c.key.account, c.route.Name, id, phones, now.Sub(c.planned))

@@ -135,6 +135,9 @@ func superseded(number store.Number, s *store.Status) store.CloseItem {
 	return store.CloseItem{Number: number, Revision: s.Revision, Ending: store.EndDeleted, Err: errCodeSuperseded}
 }
 
+// maxRetrying bounds the memory of recorder.retrying.
+const maxRetrying = 10_000
+
 // endSuperseded ends the messages that wait for a retry as soon as a call has sent a newer one.
 // Messages that it misses end when they are due.
 func (r *recorder) endSuperseded(ctx context.Context, batch []endedCall) error {
@@ -145,7 +148,7 @@ func (r *recorder) endSuperseded(ctx context.Context, batch []endedCall) error {
 			key := p.series()
 			switch {
 			case e.retries() && !slices.Contains(r.retrying[key], p.Number):
-				if r.retrying == nil || len(r.retrying) >= maxFailed {
+				if r.retrying == nil || len(r.retrying) >= maxRetrying {
 					r.retrying = make(map[series][]store.Number)
 				}
 				r.retrying[key] = append(r.retrying[key], p.Number)

@@ -51,8 +51,8 @@ type PreferFunc func(routes policy.RouteChoice, t *policy.Template, n store.Numb
 
 // canUsePreferred reports whether a message's preferred route is healthy and has capacity for
 // another API call. The caller must hold s.mu.
-func (s *routeStates) canUsePreferred(p *plannedMessage, failed []string, now time.Time) bool {
-	for r, x := range s.healthy(p.group(), failed) {
+func (s *routeStates) canUsePreferred(p *plannedMessage, now time.Time) bool {
+	for r, x := range s.healthy(p.group(), avoidFailed) {
 		if r == p.preferred {
 			return s.takes(p, r, x, now)
 		}

@@ -69,9 +69,8 @@ type plannedMessage struct {
 	preferred *policy.Route // the result of planner.prefer, or nil
 	from      *backlog      // the backlog that an unsent message returns to
 	state     roundState
-	refused   bool   // whether the provider refused the previous attempt
-	held      bool   // whether it waits for the caution of a route
-	avoids    string // see group
+	refused   bool // whether the provider refused the previous attempt
+	held      bool // whether it waits for the caution of a route
 	move      move
 	size      int // number of segments; set when the call begins
 

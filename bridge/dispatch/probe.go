@@ -196,7 +196,7 @@ func (s *routeStates) mayProbe(p *plannedMessage, r *policy.Route) bool {
 // hasUsableRoute reports whether the waiting message p can be sent without being a probe, because
 // its best route has a closed circuit and is not paused. The caller must hold s.mu.
 func (s *routeStates) hasUsableRoute(p *plannedMessage) bool {
-	for _, x := range s.healthy(p.group(), nil) {
+	for _, x := range s.healthy(p.group(), allowFailed) {
 		return x.usable()
 	}
 	return false

@@ -49,7 +49,7 @@ func (s *routeStates) noteCall(h *callHistory, c *call, a *provider.Answer, now 
 		h.policy, h.waysOut = pol, nil
 	}
 	var others []*policy.Route
-	if a.Account || a.Outage || c.mayMove { // Other failures move no message; see retryAfter.
+	if a.Account || a.Outage || c.mayMove { // Other failures move no message; see routesToAvoid.
 		affected := s.affectedRoutes(c, a)
 		others = slices.DeleteFunc(slices.Collect(p.routes.All()), func(r *policy.Route) bool { return slices.Contains(affected, r.Name) })
 	}

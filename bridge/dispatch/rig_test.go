@@ -211,6 +211,12 @@ func (r *rig) recordCall(n store.Number, o store.Outcome) {
 	r.apply(&store.Finish{Outcomes: []store.Outcome{o}})
 }
 
+// failOn makes a message due again after a failure on the route.
+func (r *rig) failOn(route string, n store.Number) {
+	r.recordCall(n, store.Outcome{Kind: store.OutcomeRetry})
+	r.routes.moves[n] = move{failed: route}
+}
+
 // cancel ends a waiting message.
 func (r *rig) cancel(n store.Number) {
 	r.apply(&store.Close{Items: []store.CloseItem{{Number: n, Revision: r.status(n).Revision, Ending: store.EndDeleted}}})

@@ -54,7 +54,7 @@ type routeState struct {
 	atLostProbe  map[string]int // each route's tally when this route lost its last probe, or nil
 	lastAccepted []acceptedCall // oldest first, at most messagesPerProbe
 
-	failingSpares []string // see findFailingSpares
+	failingBackups []string // see findFailingBackups
 }
 
 // routeStates holds the state of all routes. It is shared by the dispatcher's loop and the
@@ -67,11 +67,10 @@ type routeStates struct {
 	freed   chan struct{}     // signals a finished API call or a pending retry (capacity 1)
 
 	mu      sync.Mutex
-	states  map[string]*routeState    // by route name, guarded by mu
-	running int                       // API calls in flight on all routes, guarded by mu
-	batches map[batchKey]int          // API calls in flight per batchKey, guarded by mu
-	failed  map[store.Number][]string // routes on which each message has just failed, guarded by mu
-	moves   map[store.Number]move     // guarded by mu
+	states  map[string]*routeState // by route name, guarded by mu
+	running int                    // API calls in flight on all routes, guarded by mu
+	batches map[batchKey]int       // API calls in flight per batchKey, guarded by mu
+	moves   map[store.Number]move  // guarded by mu
 
 	refusalErrs  map[string]bool // error codes of refused API calls, guarded by mu
 	firstAttempt store.AttemptID // the oldest of this leader's ended calls, guarded by mu
@@ -84,7 +83,6 @@ func newRouteStates(node *state.Node, current *policy.Current) *routeStates {
 		freed:   make(chan struct{}, 1),
 		states:  make(map[string]*routeState),
 		batches: make(map[batchKey]int),
-		failed:  make(map[store.Number][]string),
 		moves:   make(map[store.Number]move),
 
 		refusalErrs: make(map[string]bool),
@@ -144,7 +142,7 @@ func (s *routeStates) startRound(pol *policy.Policy, paused *policy.Pauses) (c c
 		if hold := x.parts.startRound(x.rate.now(r.QPS, steady), steady); hold > 0 {
 			s.partsWait = min(cmp.Or(s.partsWait, hold), hold)
 		}
-		x.failingSpares = s.findFailingSpares(x)
+		x.failingBackups = s.findFailingBackups(x)
 		if (x.circuit.state != circuitOpen || x.circuit.exempt != exemptNone) && !x.paused {
 			c.room += x.room(r, now)
 		}

@@ -89,14 +89,13 @@ func (l *leadership) outcome(c *call, id store.AttemptID, a *provider.Answer) st
 	c.waitOrEnd(a, now)
 	o := a.Outcome(id)
 	if a.Kind == store.OutcomeRetry {
-		l.routes.planRetry(&o, c, a, now)
-		l.routes.noteMoves(c, rejected)
+		l.routes.planRetry(&o, c, a, rejected, now)
 		if a.Reconnector != nil { // the route's circuit holds the messages until there is a connection
 			o.DueAt = now.UnixMilli()
 		}
 		return o
 	}
-	l.routes.forgetFailures(c)
+	l.routes.forgetMoves(c)
 	switch a.Kind {
 	case store.OutcomeAccepted:
 		o.DueAt = now.Add(outcome.NextPoll(0)).UnixMilli()

@@ -13,8 +13,8 @@ import (
 	"smppbridge/store"
 )
 
-// detourPolicy adds an account with the primary route a1 and the backup route b1.
-var detourPolicy = sparePolicy + "\n" + `  - {system_id: site, password_hash: "HASH", sign_name: 测试, routes: [a1, b1]}`
+// failbackPolicy adds an account with the primary route a1 and the backup route b1.
+var failbackPolicy = sparePolicy + "\n" + `  - {system_id: site, password_hash: "HASH", sign_name: 测试, routes: [a1, b1]}`
 
 var (
 	inArrears = provider.Answer{Kind: store.OutcomeRetry, Account: true, Code: "arrears", Err: "020", RequestID: "1", Whole: true}
@@ -28,19 +28,19 @@ func rejectionWith(err string, cause error) provider.Answer {
 	return a
 }
 
-// A detourRig gives route a1 its own response. The methods "fail" and wantFailedAtMost concern the other routes.
-type detourRig struct {
+// A failbackRig gives route a1 its own response. The methods "fail" and wantFailedAtMost concern the other routes.
+type failbackRig struct {
 	*pingRig
 	primaryMu sync.Mutex
 	primary   provider.Answer // guarded by primaryMu; the zero value accepts
 }
 
-// onDetour runs f while the primary route and the backup routes give these responses.
-func onDetour(t *testing.T, name, doc string, primary, backup provider.Answer, f func(*testing.T, *detourRig)) {
+// onBackupRoute runs f while the primary route and the backup routes give these responses.
+func onBackupRoute(t *testing.T, name, doc string, primary, backup provider.Answer, f func(*testing.T, *failbackRig)) {
 	t.Helper()
 	underNewLeader(t, name, doc, func(t *testing.T, inner *pingRig) {
 		pass(time.Second)
-		r := &detourRig{pingRig: inner, primary: primary}
+		r := &failbackRig{pingRig: inner, primary: primary}
 		r.sender = r
 		r.fail(backup, allCalls)
 		f(t, r)
@@ -48,7 +48,7 @@ func onDetour(t *testing.T, name, doc string, primary, backup provider.Answer, f
 }
 
 // Send implements provider.Sender.
-func (r *detourRig) Send(ctx context.Context, c provider.Call) provider.Answer {
+func (r *failbackRig) Send(ctx context.Context, c provider.Call) provider.Answer {
 	r.primaryMu.Lock()
 	primary := r.primary
 	r.primaryMu.Unlock()
@@ -61,13 +61,13 @@ func (r *detourRig) Send(ctx context.Context, c provider.Call) provider.Answer {
 	return primary
 }
 
-func (r *detourRig) primaryResponds(a provider.Answer) {
+func (r *failbackRig) primaryResponds(a provider.Answer) {
 	r.primaryMu.Lock()
 	defer r.primaryMu.Unlock()
 	r.primary = a
 }
 
-func (r *detourRig) wantEnding(after time.Duration, want store.Ending, numbers ...store.Number) {
+func (r *failbackRig) wantEnding(after time.Duration, want store.Ending, numbers ...store.Number) {
 	r.t.Helper()
 	pass(after)
 	for _, n := range numbers {
@@ -77,10 +77,10 @@ func (r *detourRig) wantEnding(after time.Duration, want store.Ending, numbers .
 	}
 }
 
-func TestRejectedDetourWaitsForThePrimaryRoute(t *testing.T) {
+func TestRejectionOnBackupWaitsForThePrimaryRoute(t *testing.T) {
 	for name, primary := range map[string]provider.Answer{"arrears": inArrears, "an outage": noService} {
 		for _, err := range []string{"032", "053", errTestMode} {
-			onDetour(t, name+", "+err, detourPolicy, primary, rejectionWith(err, nil), func(t *testing.T, r *detourRig) {
+			onBackupRoute(t, name+", "+err, failbackPolicy, primary, rejectionWith(err, nil), func(t *testing.T, r *failbackRig) {
 				waiting := r.acceptSpaced("site", "知1", 1, 10)
 				r.wantState(5*time.Minute, store.StateRetry, waiting...)
 				r.wantFailedAtMost(len(waiting))
@@ -92,25 +92,25 @@ func TestRejectedDetourWaitsForThePrimaryRoute(t *testing.T) {
 }
 
 func TestEndOfTheWaitForThePrimaryRoute(t *testing.T) {
-	for name, then := range map[string]func(*detourRig, []store.Number){
-		"it never returns": func(r *detourRig, codes []store.Number) {
+	for name, then := range map[string]func(*failbackRig, []store.Number){
+		"it never returns": func(r *failbackRig, codes []store.Number) {
 			r.wantEnding(6*time.Minute, store.EndExpired, codes...)
 		},
-		"it rejects too": func(r *detourRig, codes []store.Number) {
+		"it rejects too": func(r *failbackRig, codes []store.Number) {
 			r.primaryResponds(badSignature)
 			r.wantEnding(2*maxBackoff, store.EndRejected, codes...)
 		},
-		"it is paused": func(r *detourRig, codes []store.Number) {
+		"it is paused": func(r *failbackRig, codes []store.Number) {
 			r.pause(policy.PauseRoute, "a1")
 			r.wantEnding(maxBackoff, store.EndRejected, codes...)
 		},
-		"it is paused, and the backup route is repaired": func(r *detourRig, codes []store.Number) {
+		"it is paused, and the backup route is repaired": func(r *failbackRig, codes []store.Number) {
 			r.endOutage()
 			r.pause(policy.PauseRoute, "a1")
 			r.wantSentOn("b1", maxBackoff, codes...)
 		},
 	} {
-		onDetour(t, name, detourPolicy, inArrears, badSignature, func(t *testing.T, r *detourRig) {
+		onBackupRoute(t, name, failbackPolicy, inArrears, badSignature, func(t *testing.T, r *failbackRig) {
 			codes := r.acceptSpaced("site", "码1", 1, 10)
 			r.wantState(20*time.Second, store.StateRetry, codes...)
 			then(r, codes)
@@ -118,7 +118,7 @@ func TestEndOfTheWaitForThePrimaryRoute(t *testing.T) {
 	}
 }
 
-func TestFinalRejectionsOnADetour(t *testing.T) {
+func TestFinalRejectionsOnABackupRoute(t *testing.T) {
 	for name, tt := range map[string]struct {
 		backup provider.Answer
 		text   string
@@ -130,7 +130,7 @@ func TestFinalRejectionsOnADetour(t *testing.T) {
 		"a promotion":                   {badSignature, "销1，拒收请回复R"},
 		"a promotion in test mode":      {rejectionWith(errTestMode, nil), "销1，拒收请回复R"},
 	} {
-		onDetour(t, name, detourPolicy, inArrears, tt.backup, func(t *testing.T, r *detourRig) {
+		onBackupRoute(t, name, failbackPolicy, inArrears, tt.backup, func(t *testing.T, r *failbackRig) {
 			pass(2 * time.Hour) // 10:00 in China
 			r.wantEnding(atOnce, store.EndRejected, r.acceptTo("site", tt.text, 1))
 		})
@@ -147,24 +147,24 @@ func TestWhichRouteIsBetter(t *testing.T) {
 		"any than an unassigned route":     {"priority: 2", "percent: 0", store.StateRetry},
 		"the assigned route than any else": {"name: a1,", "name: a1, percent: 100,", store.StateRetry},
 	} {
-		doc := strings.Replace(detourPolicy, tt.old, tt.new, 1)
-		onDetour(t, name, doc, inArrears, badSignature, func(t *testing.T, r *detourRig) {
+		doc := strings.Replace(failbackPolicy, tt.old, tt.new, 1)
+		onBackupRoute(t, name, doc, inArrears, badSignature, func(t *testing.T, r *failbackRig) {
 			r.wantState(time.Minute, tt.want, r.acceptTo("site", "知1", 1))
 		})
 	}
 }
 
-func TestRejectedDetourTriesTheNextBackupRoute(t *testing.T) {
-	onDetour(t, "a2 rejects", detourPolicy, noService, badSignature, func(t *testing.T, r *detourRig) {
+func TestRejectionOnBackupTriesTheNextBackupRoute(t *testing.T) {
+	onBackupRoute(t, "a2 rejects", failbackPolicy, noService, badSignature, func(t *testing.T, r *failbackRig) {
 		r.fail(badSignature, onRoute("a2"))
 		r.wantSentOn("b1", atOnce, r.acceptTo("any", "知1", 1))
 	})
 }
 
-func TestRejectedBatchOnADetourEndsBatching(t *testing.T) {
+func TestRejectedBatchOnABackupRouteEndsBatching(t *testing.T) {
 	ofOneMember := badSignature
 	ofOneMember.Whole = false
-	onDetour(t, "a1 is open", detourPolicy, noService, ofOneMember, func(t *testing.T, r *detourRig) {
+	onBackupRoute(t, "a1 is open", failbackPolicy, noService, ofOneMember, func(t *testing.T, r *failbackRig) {
 		r.trip("a1")
 		r.wantState(atOnce, store.StateUncertain, r.accept("site", "批1", 2)...)
 		r.wantState(atOnce, store.StateRetry, r.accept("site", "批1", 2)...)
@@ -174,14 +174,14 @@ func TestRejectedBatchOnADetourEndsBatching(t *testing.T) {
 func TestRepairedBackupRouteGetsTheMessage(t *testing.T) {
 	ofTheProvider := badSignature
 	ofTheProvider.ProviderOnly = true
-	twoProviders := strings.Replace(detourPolicy, "workers: 4, account: b,", "kind: smpp, credentials: b,", 1)
-	onDetour(t, "after a rejection of one provider", twoProviders, noService, ofTheProvider, func(t *testing.T, r *detourRig) {
+	twoProviders := strings.Replace(failbackPolicy, "workers: 4, account: b,", "kind: smpp, credentials: b,", 1)
+	onBackupRoute(t, "after a rejection of one provider", twoProviders, noService, ofTheProvider, func(t *testing.T, r *failbackRig) {
 		waiting := r.acceptSpaced("site", "知1", 1, 10)
 		r.wantState(time.Minute, store.StateRetry, waiting...)
 		r.endOutage()
 		r.wantSentOn("b1", 2*maxBackoff, waiting...)
 	})
-	onDetour(t, "after throttling", detourPolicy, queueFull, badSignature, func(t *testing.T, r *detourRig) {
+	onBackupRoute(t, "after throttling", failbackPolicy, queueFull, badSignature, func(t *testing.T, r *failbackRig) {
 		waiting := r.acceptSpaced("site", "知1", 1, 10)
 		r.wantState(time.Minute, store.StateRetry, waiting...)
 		r.primaryResponds(noService)

@@ -2,11 +2,10 @@ package dispatch
 
 import "smppbridge/bridge/policy"
 
-// A call is a detour if its messages can return to a route that would have kept them waiting. A
-// rejection that may be the backup route's fault must not end them. README.md has the rules.
-
-// isDetour reports whether the call is a detour. The caller must hold s.mu.
-func (s *routeStates) isDetour(c *call) bool {
+// canFailBack reports whether the call's messages can return to a route that would have kept them
+// waiting. A rejection that may be the backup route's fault must not end them. README.md has the
+// rules. The caller must hold s.mu.
+func (s *routeStates) canFailBack(c *call) bool {
 	return c.canReturnToOrigin() || s.hasBetterRoute(c.members[0].group(), c.route)
 }
 
