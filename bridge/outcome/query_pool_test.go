@@ -91,6 +91,43 @@ func TestLostCodeWaitsForNoList(t *testing.T) {
 	}
 }
 
+// network.md tells operators to size a gateway by these numbers.
+func TestMostConcurrentQueries(t *testing.T) {
+	for _, tt := range []struct {
+		name           string
+		takes          time.Duration
+		refusedBatches int
+		least, most    int // Polls share the budget, so their number varies.
+	}{
+		{"fast queries", slowQuery / 2, 0, 16, 48},
+		{"slow queries", 4 * time.Second, 0, 64, 96},
+		{"refused batches", slowQuery / 2, 10, 256, 296},
+	} {
+		inRig(t, tt.name, func(t *testing.T, r *rig) {
+			refused := dueIn(store.OutcomeUncertain, 0)
+			refused.Alone = true
+			for range tt.refusedBatches {
+				r.call("other", refused, rigBatch(50)...)
+			}
+			r.call("other", dueIn(store.OutcomeAccepted, 0), rigBatch(100)...)
+			r.call("other", dueIn(store.OutcomeUncertain, 0), rigBatch(100)...)
+			for range 50 {
+				r.call("other", dueIn(store.OutcomeUncertain, 0), rigCode())
+			}
+			pollAndResolve := func(ctx context.Context) error {
+				var tasks sync.WaitGroup
+				defer tasks.Wait()
+				tasks.Go(func() { _ = r.poll(ctx) })
+				return r.resolve(ctx)
+			}
+			api := r.askSlowly(pollAndResolve, 6*time.Second, always(tt.takes))
+			if api.peak < tt.least || api.peak > tt.most {
+				t.Errorf("%d queries ran at once, want %d to %d", api.peak, tt.least, tt.most)
+			}
+		})
+	}
+}
+
 func TestSlowQueryDelaysOnlyItself(t *testing.T) {
 	const slow = 2 * findParallel
 	for name, kind := range map[string]store.OutcomeKind{"uncertain calls": store.OutcomeUncertain, "polls": store.OutcomeAccepted} {
