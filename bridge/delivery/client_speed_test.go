@@ -39,6 +39,17 @@ func inBatches(size int) habit {
 	}
 }
 
+// inTransactions collects deliver_sm for a while after the first, and then responds to all.
+func inTransactions(each time.Duration) habit {
+	var commit time.Time
+	return func(n int, respond func(time.Duration)) {
+		if !time.Now().Before(commit) {
+			commit = time.Now().Add(each)
+		}
+		respond(time.Until(commit) + time.Duration(n))
+	}
+}
+
 // except replaces h with other for the selected deliver_sm.
 func (h habit) except(selected func(n int) bool, other habit) habit {
 	return func(n int, respond func(time.Duration)) {
@@ -58,8 +69,10 @@ type bufferedESME struct {
 }
 
 // receiveWith binds a receiver. The caller must close it.
-func (r *rig) receiveWith(h habit) *bufferedESME {
-	conn, frames := r.bindReceiver("any", 0x34)
+func (r *rig) receiveWith(h habit) *bufferedESME { return r.receiveAs("any", h) }
+
+func (r *rig) receiveAs(account string, h habit) *bufferedESME {
+	conn, frames := r.bindReceiver(account, 0x34)
 	e := &bufferedESME{esme: esme{t: r.t, conn: conn, heard: make(map[string]int)}, done: make(chan struct{})}
 	type arrival struct {
 		seq uint32
@@ -166,6 +179,54 @@ func TestWindowDoesNotHoldBackOtherClients(t *testing.T) {
 			})
 		})
 	}
+}
+
+// At every response time, a list of receipts arrives without repeats, and about as fast as the client
+// can take it. The bind has responded before, so its first silence does not lift the window.
+func TestResponseTimesUpToTheTimeout(t *testing.T) {
+	t.Parallel()
+	expect := func(name, account string, h habit, receipts int, within time.Duration) {
+		t.Run(name, func(t *testing.T) {
+			inRig(t, func(t *testing.T, r *rig) {
+				r.queue(account, 1)
+				e := r.receiveAs(account, h.except(func(n int) bool { return n == 1 }, inParallel(0)))
+				defer e.close()
+				pass(time.Second)
+				r.queue(account, receipts)
+				pass(within)
+				if got, repeats := e.count(); got-1 != receipts || repeats > 0 {
+					t.Errorf("%d receipts and %d repeats after %v, want %d and 0", got-1, repeats, within, receipts)
+				}
+			})
+		})
+	}
+	for _, tenths := range []time.Duration{1, 5, 10, 15, 20, 22, 24, 30, 34, 36, 39, 41, 45, 49, 51, 60, 75, 90} {
+		each := tenths * 100 * ms
+		expect("parallel "+each.String(), "any", inParallel(each), 400, time.Minute)
+		expect("batching "+each.String(), "any", inTransactions(each), 400, time.Minute)
+		account := "any"
+		if minWindow*each >= smpp.DefaultResponseTimeout {
+			account = "single" // as the manual advises
+		}
+		expect("serial "+each.String(), account, oneAtATime(each), 40, 41*each)
+	}
+}
+
+// The deliver_sm that wait in another bind say nothing about the speed of this one.
+func TestPlaceCountsOnlyItsOwnBind(t *testing.T) {
+	t.Parallel()
+	inRig(t, func(t *testing.T, r *rig) {
+		r.queue("any", 600)
+		full := r.receiveWith(inParallel(9 * time.Second))
+		defer full.close()
+		pass(2 * time.Second)
+		slow := r.receiveWith(oneAtATime(150 * ms))
+		pass(6 * time.Second)
+		slow.close()
+		if got, _ := slow.count(); got < 40 || slow.longestWait > 1500*ms {
+			t.Errorf("%d receipts, of which one waited %v in the client; want at least 40, and at most 1.5s", got, slow.longestWait)
+		}
+	})
 }
 
 func TestEachBindHasItsOwnWindow(t *testing.T) {

@@ -41,6 +41,7 @@ accounts:
   - {system_id: acked, password_hash: "HASH", sign_name: 测试, ack: submitted}
   - {system_id: spread, password_hash: "HASH", sign_name: 测试, receipt: {any_bind: true}}
   - {system_id: hasty, password_hash: "HASH", sign_name: 测试, session: {response_timeout: 3s}}
+  - {system_id: single, password_hash: "HASH", sign_name: 测试, session: {deliver_window: 1}}
 `
 
 // newCourier returns a Courier and its session registry. Both use a new store that contains

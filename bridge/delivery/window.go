@@ -10,9 +10,10 @@ const (
 	// same connection waits as long, and client libraries give up after two seconds.
 	maxQueueDelay = time.Second
 	// The window is lifted after this much silence, before and after a bind's first response. The
-	// second value outlasts a client's usual pauses, but not the default response timeout.
+	// second value outlasts a client's usual pauses. It must be below minWindow times maxQueueDelay,
+	// because slower responses leave no room for a fifth place, so only silence can raise the window.
 	firstSilence = time.Second
-	laterSilence = 5 * time.Second
+	laterSilence = 3500 * time.Millisecond
 )
 
 // A window limits a bind's deliver_sm in flight to the number that the client responds to within

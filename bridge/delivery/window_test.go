@@ -53,7 +53,7 @@ func TestSilenceLiftsTheWindow(t *testing.T) {
 	w.noteSent(2, start.Add(500*ms))
 	expectLiftedAt(time.Second)
 	w.noteResponse(1, 2*time.Second, start.Add(2*time.Second))
-	expectLiftedAt(7 * time.Second)
+	expectLiftedAt(5500 * ms)
 	w.noteSent(1, start.Add(time.Hour))
-	expectLiftedAt(time.Hour + 5*time.Second)
+	expectLiftedAt(time.Hour + 3500*ms)
 }
