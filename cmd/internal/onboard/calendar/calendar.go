@@ -102,6 +102,11 @@ func Find(text string) (words []Word) {
 	return words
 }
 
+var leadingYear = regexp.MustCompile(`^` + year)
+
+// BeginsWithYear reports whether a value can be a year or a period, such as 202612.
+func BeginsWithYear(value string) bool { return leadingYear.MatchString(value) }
+
 var changing = regexp.MustCompile(monthName + `|` + digit + `|` + numeral + `|[十〇零○廿初正腊上中下春夏秋冬]`)
 
 // Changes reports whether a part of a calendar word has more than units, such as 第 and 季度.

@@ -200,7 +200,8 @@ func (fs *Findings) variable(d *drafts.Draft, v drafts.Variable) {
 		}
 	}
 	isTime := strings.HasPrefix(v.Name, "time") || strings.HasPrefix(v.Name, drafts.DateName) // It has other values tomorrow.
-	if n, few := countValues(d, v); few && !isTime {
+	isPeriod := slices.ContainsFunc(v.Values, calendar.BeginsWithYear)
+	if n, few := countValues(d, v); few && !isTime && !isPeriod {
 		values := ""
 		if len(v.Values) > 0 {
 			values = " (" + strings.Join(v.Values, " | ") + ")"
@@ -218,7 +219,7 @@ func countValues(d *drafts.Draft, v drafts.Variable) (n int, few bool) {
 // pipe their answers in order, so adding or removing a warning must not change the result.
 func NeedsReview(d *drafts.Draft, fs Findings) bool {
 	for _, v := range d.UsedVariables() {
-		oneWeekday := len(v.Values) == 1 && !strings.ContainsAny(v.Values[0], "0123456789")
+		oneWeekday := len(v.Values) == 1 && !strings.ContainsAny(v.Values[0], "0123456789") && !calendar.BeginsWithYear(v.Values[0])
 		if _, few := countValues(d, v); few && !oneWeekday && !strings.HasPrefix(v.Name, drafts.DateName) {
 			return true
 		}

@@ -51,6 +51,23 @@ func TestFindingsOfOneDraft(t *testing.T) {
 	}
 }
 
+func TestPeriodIsNotAdvisedAsFixedText(t *testing.T) {
+	for values, wantAdvice := range map[string]bool{
+		"202612": false, "202611 202612": false, "2026": false, "2026Q4": false, "２０２６１２": false, "二〇二六": false, "补缴 202612": false,
+		"A2026": true, "200": true, "100086": true,
+	} {
+		d := &drafts.Draft{Class: drafts.Notice, Text: "账期${a}：您的燃气费尚未缴纳。", Texts: 50,
+			Variables: []drafts.Variable{{Name: "a", Values: strings.Fields(values)}}}
+		found := Draft(d)
+		if strings.Contains(fmt.Sprint(found), "per value") != wantAdvice {
+			t.Errorf("values %s: findings = %v, want the advice: %t", values, found, wantAdvice)
+		}
+		if !NeedsReview(d, found) {
+			t.Errorf("values %s: the review skips the draft, which would shift a script's answers", values)
+		}
+	}
+}
+
 func TestDraftsAreComparedDespiteAnInvalidOne(t *testing.T) {
 	var list []*drafts.Draft
 	for i, text := range []string{"${", "您的订单${a}，已发货", "您的订单${a}已发货"} {
