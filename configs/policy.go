@@ -107,7 +107,7 @@ type Account struct {
 	ErrorBody string   `yaml:"error_body"`    // body of a response with an error status: "usual" (default), "none" (header only) or "empty" (one empty string)
 	Receipt   Receipt  `yaml:"receipt"`
 	// use hex10 message_ids and send sc_interface_version even to clients that bind with an
-	// SMPP version below 3.4; also treat interface_version 0 as SMPP 3.4
+	// SMPP version below 3.4; also treat interface_version 0 and decimal 34 as SMPP 3.4
 	LaxVersion bool `yaml:"lax_version"`
 
 	Incoming Incoming `yaml:"incoming"` // incoming messages (MO), which the ESME receives as deliver_sm

@@ -146,7 +146,7 @@ accounts:
     # body of a response with an error status: "usual" (default), "none" (header only) or "empty" (one empty string)
     error_body: usual
     # use hex10 message_ids and send sc_interface_version even to clients that bind with an SMPP
-    # version below 3.4; also treat interface_version 0 as SMPP 3.4
+    # version below 3.4; also treat interface_version 0 and decimal 34 as SMPP 3.4
     lax_version: false
 
     # format of the account's receipts; at least one of text and tlvs must be true

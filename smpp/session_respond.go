@@ -95,14 +95,15 @@ func (s *Session) congestionLocked() byte {
 }
 
 // Speaks33 reports whether the ESME bound with an interface_version below 0x34. Such an ESME
-// gets only one optional parameter: sc_interface_version in the bind response. Version 0 counts
-// as 3.4. See [Session.EnforceVersion] for stricter rules.
+// gets only one optional parameter: sc_interface_version in the bind response. Version 0 and
+// the decimal number 34 count as 3.4. See [Session.EnforceVersion] for stricter rules.
 func (s *Session) Speaks33() bool {
-	return s.version < interfaceVersion && (s.version != 0 || s.strict)
+	means34 := s.version == 0 || s.version == 34
+	return s.version < interfaceVersion && (!means34 || s.strict)
 }
 
 // EnforceVersion disables all optional parameters if the session's interface_version is below
-// 0x34 (SMPP 5.0, 2.11.2). This includes version 0. Call it only in Backend.Bind, before other
+// 0x34 (SMPP 5.0, 2.11.2). This includes 0 and 34. Call it only in Backend.Bind, before other
 // goroutines can use s.
 func (s *Session) EnforceVersion() { s.strict = true }
 

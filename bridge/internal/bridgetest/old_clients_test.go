@@ -39,6 +39,9 @@ func TestOldBinds(t *testing.T) {
 		{"lax_version: false", 0x34, 10, true, true},
 		{"lax_version: true", 0x33, 10, true, false},
 		{"lax_version: true", 0, 10, true, true},
+		{"lax_version: true", 34, 10, true, true},
+		{"lax_version: true", 33, 10, true, false},
+		{"lax_version: false", 34, 8, false, false},
 	} {
 		inRig(t, func(t *testing.T, r *rig) {
 			setKeysOfAny(r, "dedupe: 60s, "+tt.keys)
