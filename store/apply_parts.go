@@ -94,7 +94,7 @@ func (t *txn) joinedMessage(parts []Message) Message {
 	m.DataCoding, m.Text = t.joinTexts(parts)
 	// A part from before PartsVersion has no PartsTimeout, and none of the rules in parts_repeat.go.
 	if m.DedupeFor > 0 && m.PartsTimeout > 0 && t.meta.clusterVersion >= WholeTextVersion {
-		m.Digest, m.Params = textDigest(&m), ""
+		setTextDigests(&m)
 	} else {
 		m.Digest, m.DedupeFor = digest{}, 0
 	}

@@ -127,6 +127,24 @@ func TestEncodeProducesNoUndecodableEntry(t *testing.T) {
 	}
 }
 
+func TestExactDigestIsStored(t *testing.T) {
+	want := Message{Account: "a", Text: "hello", Digest: digest{1}, ExactDigest: digest{2}, DedupeFor: maxTime}
+	raw := appendMessage(nil, &want)
+	got, err := decodeMessage(raw)
+	if err != nil || !reflect.DeepEqual(got, want) {
+		t.Errorf("decodeMessage: error = %v\n got %+v\nwant %+v", err, got, want)
+	}
+	for n := range len(raw) {
+		if _, err := viewMessage(raw[:n]); !errors.Is(err, errCodec) {
+			t.Errorf("viewMessage of %d of %d bytes = %v, want errCodec", n, len(raw), err)
+		}
+	}
+	zero := bytes.Replace(raw, want.ExactDigest[:], make([]byte, len(want.ExactDigest)), 1)
+	if _, err := viewMessage(zero); !errors.Is(err, errCodec) {
+		t.Errorf("viewMessage with a zero ExactDigest = %v, want errCodec", err)
+	}
+}
+
 // viewMessage must read the same values as decodeMessage. The test also covers finished(),
 // which can erase a message's Text and Params. The other fields must survive the erasure.
 func TestViewAgreesWithMessage(t *testing.T) {

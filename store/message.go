@@ -115,6 +115,11 @@ type Message struct {
 	// EndDelivered nor EndUnknown.
 	Digest    [16]byte
 	DedupeFor int64
+	// ExactDigest is set if Digest takes the schedule for the client's clock, and leaves out its
+	// value. It covers that value, so it finds an original whose Digest did, because the schedule
+	// was further ahead then, or the cluster version was lower. It is looked up, but never recorded.
+	// It requires a Digest and cluster version 12.
+	ExactDigest [16]byte
 
 	// Resends is set if this message is a copy that an operator resent. It holds the number of
 	// the original. A message can be resent only once, and further copies are refused as

@@ -45,6 +45,10 @@ const (
 	flagsCountry    = flagMainland | flagAmerica // Setting both is reserved for a fourth byte of flags.
 )
 
+// exactDigestMark announces an ExactDigest between Digest and DedupeFor. It is the first value that
+// is no valid DedupeFor.
+const exactDigestMark = maxTime + 1
+
 // appendMessage appends the stored encoding of m to b.
 func appendMessage(b []byte, m *Message) []byte {
 	flags := messageFlags(m)
@@ -66,6 +70,10 @@ func appendMessage(b []byte, m *Message) []byte {
 	}
 	if flags&hasDigest != 0 {
 		b = append(b, m.Digest[:]...)
+		if m.ExactDigest != [16]byte{} {
+			b = binary.AppendUvarint(b, exactDigestMark)
+			b = append(b, m.ExactDigest[:]...)
+		}
 		b = appendTime(b, m.DedupeFor)
 	}
 	if flags&hasPartsTimeout != 0 {
@@ -233,6 +241,7 @@ func decodeMessage(b []byte) (Message, error) {
 		AvoidCompany:  string(v.avoidCompany),
 	}
 	copy(m.Digest[:], v.digest)
+	copy(m.ExactDigest[:], v.exactDigest)
 	if v.flags&hasTexts != 0 {
 		m.Params = d.string(maxSubmitted)
 		m.Text = d.string(maxText)

@@ -18,6 +18,7 @@ type messageView struct {
 	refusedPart  uint64
 	resends      Number
 	avoidCompany []byte
+	exactDigest  []byte // nil if the message has none
 }
 
 // The send method returns the send Action for the message's priority.
@@ -61,10 +62,12 @@ func (d *decoder) view() messageView {
 		v.answerBy = d.nonzeroTime()
 	}
 	if v.flags&hasDigest != 0 {
-		var digest [16]byte
-		v.digest = d.take(len(digest))
-		if copy(digest[:], v.digest); digest == ([16]byte{}) {
-			d.fail("digest")
+		v.digest = d.nonzeroDigest()
+		start := d.off
+		if d.uvarint() == exactDigestMark {
+			v.exactDigest = d.nonzeroDigest()
+		} else if d.err == nil {
+			d.off = start
 		}
 		v.dedupeFor = d.time()
 	}
@@ -93,6 +96,17 @@ func (d *decoder) nonzeroTime() int64 {
 		d.fail("time")
 	}
 	return t
+}
+
+// nonzeroDigest reads an optional digest. Zero is an error, because the encoder omits it.
+func (d *decoder) nonzeroDigest() []byte {
+	var value digest
+	b := d.take(len(value))
+	copy(value[:], b)
+	if value == (digest{}) {
+		d.fail("digest")
+	}
+	return b
 }
 
 // skipTexts skips Params and Text.

@@ -35,9 +35,20 @@ const (
 	followerPrefix = "\xff\xff\xfff" // unfinished original, first part of its repeat → partSet
 )
 
-// textDigest returns the digest of the joined message m, whose Params are still its first part's.
-func textDigest(m *Message) digest {
-	schedule := cmp.Or(m.Params, strconv.FormatInt(m.SendAt, 10))
+// setTextDigests gives the joined message m the digests of its whole text. Its Params and
+// ExactDigest must still be its first part's.
+func setTextDigests(m *Message) {
+	exact := textDigest(m, cmp.Or(m.Params, strconv.FormatInt(m.SendAt, 10)))
+	if isScheduledForNow := m.ExactDigest != [16]byte{}; isScheduledForNow {
+		m.Digest = textDigest(m, "now")
+		m.ExactDigest = exact
+	} else {
+		m.Digest = exact
+	}
+	m.Params = ""
+}
+
+func textDigest(m *Message, schedule string) digest {
 	b := append([]byte("joined"), m.Source.TON, m.Source.NPI, m.DataCoding)
 	for _, field := range [...]string{m.Source.Addr, m.Phone, m.Text, m.SignName, m.TemplateCode, schedule} {
 		b = append(binary.AppendUvarint(b, uint64(len(field))), field...)

@@ -22,13 +22,18 @@ func (t *txn) duplicate(v *messageView) Number {
 	return 0
 }
 
-// recentNumber returns the recent message with the digest of v, or 0.
+// recentNumber returns the recent message with one of the digests of v, or 0.
 func (t *txn) recentNumber(v *messageView) Number {
-	first := t.recent.Newest(digestKey(v.account, digest(v.digest)))
-	if first == nil || first.until <= t.at {
-		return 0
+	for _, dig := range [...][]byte{v.digest, v.exactDigest} {
+		if dig == nil {
+			continue
+		}
+		first := t.recent.Newest(digestKey(v.account, digest(dig)))
+		if first != nil && first.until > t.at {
+			return first.number
+		}
 	}
-	return first.number
+	return 0
 }
 
 // note records the digest of an accepted message, in memory and in the database.

@@ -30,7 +30,8 @@ func (c *Current) MaySubmit(a *Account, msg *store.Message, m *smpp.SubmitSM, no
 		return 0, err
 	}
 	if err = a.fillMessage(msg, m, now); isKeepable(err) {
-		return c.offerToKeep(a, msg, err, a.fillDestination(msg, addressOf(m), m.ScheduleDeliveryTime))
+		schedule := a.readSchedule(m.ScheduleDeliveryTime, now)
+		return c.offerToKeep(a, msg, err, a.fillDestination(msg, addressOf(m), schedule))
 	} else if err != nil {
 		return 0, err
 	}
@@ -69,7 +70,7 @@ func (c *Current) MaySubmitDraft(a *Account, msg *store.Message, d *Draft, now t
 	if err = a.fillDraft(msg, d, a.destinationOf(d.Dest), now); err != nil {
 		return 0, err
 	}
-	if err = a.setDestination(msg, d.Dest, d.schedule()); err != nil {
+	if err = a.setDestination(msg, d.Dest, submittedSchedule{text: d.schedule()}); err != nil {
 		return 0, err
 	}
 	d.setRef(msg, now)

@@ -4,18 +4,59 @@ import (
 	"crypto/sha256"
 	"encoding/binary"
 	"strconv"
+	"strings"
 	"time"
 
 	"smppbridge/bridge/ref"
+	"smppbridge/smpp"
 	"smppbridge/store"
 )
+
+// scheduleNowVersion is the cluster version from which a digest leaves out a schedule for "now".
+// An older member would compute another digest for the same PDU.
+const scheduleNowVersion = 12
+
+// A submittedSchedule is the requested send time as an input of the digests.
+type submittedSchedule struct {
+	text  string // as the client wrote it, or ""
+	isNow bool   // it is taken for the client's clock, which differs in each resubmit
+}
+
+// readSchedule classifies a schedule_delivery_time. Some clients write the current time into each
+// submit. A real schedule is usually relative, a whole minute, or further ahead than a clock is wrong.
+func (a *Account) readSchedule(text string, now time.Time) submittedSchedule {
+	s := submittedSchedule{text: text}
+	isAbsolute := text != "" && !strings.HasSuffix(text, "R")
+	if !isAbsolute || a.Dedupe == 0 || a.clusterVersion() < scheduleNowVersion {
+		return s
+	}
+	at, err := smpp.ParseTime(text, now)
+	isWholeMinute := at.Equal(at.Truncate(time.Minute))
+	s.isNow = err == nil && !isWholeMinute && at.Before(now.Add(time.Minute))
+	return s
+}
+
+// setDigests sets the fields by which the store detects a duplicate of msg.
+func (a *Account) setDigests(msg *store.Message, schedule submittedSchedule) {
+	exact := a.digestOf(msg, schedule.text)
+	if schedule.isNow {
+		msg.Digest = a.digestOf(msg, "now")
+		msg.ExactDigest = exact
+	} else {
+		msg.Digest = exact
+	}
+	msg.DedupeFor = a.Dedupe.Std().Milliseconds()
+	if msg.Segment.Total > 0 && a.clusterVersion() >= store.WholeTextVersion {
+		msg.Params = schedule.text // for the digest of the whole text
+	}
+}
 
 // dedupeDigest returns the digest that detects duplicate submits within an account's dedupe
 // window. It covers the source, destination, text, template, parameters and part number. It
 // also covers:
 //
 //   - The submitted schedule_delivery_time. Two equal reminders for different times are not
-//     duplicates.
+//     duplicates. See readSchedule for the exception.
 //   - Whether the SMPP response waits for the provider's answer ("ack: submitted"). Such a
 //     response reports a failure itself, and no receipt follows. A submit_multi never waits,
 //     so it relies on the receipt. If it counted as a duplicate of a waiting submit_sm, its

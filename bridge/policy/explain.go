@@ -203,7 +203,7 @@ func (x *Explainer) Preview(d *Draft, now time.Time) (*store.Message, *Template,
 	var msg store.Message
 	err := x.account.fillDraft(&msg, d, x.account.destinationOf(d.Dest), now)
 	if err == nil {
-		err = x.account.setDestination(&msg, d.Dest, "")
+		err = x.account.setDestination(&msg, d.Dest, submittedSchedule{})
 	}
 	if status, ok := errors.AsType[*smpp.StatusError](err); ok && status.Err != nil {
 		err = status.Err

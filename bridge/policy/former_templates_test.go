@@ -35,3 +35,32 @@ func TestPauseOfACurrentOrFormerCode(t *testing.T) {
 		}
 	}
 }
+
+// A queued message has the digest of the oldest code, however often its template was replaced since.
+func TestDigestSurvivesSeveralReplacements(t *testing.T) {
+	const original = `
+signatures: [测试]
+templates: [{code: SMS_1, class: notice, text: "${name}已发货。"}]
+routes: [{name: main, endpoint: "127.0.0.1:1"}]
+accounts: [{system_id: shop, password_hash: "HASH", sign_name: 测试, dedupe: 1h}]
+`
+	digestWith := func(code, former string) [16]byte {
+		t.Helper()
+		doc := replaceOne(t, original, "SMS_1", code) + "former_templates: [" + former + "]"
+		m, err := compile1(t, doc, "shop").NewMessage(submitSM("书已发货。"), fieldNow)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return m.Digest
+	}
+	want := digestWith("SMS_1", "")
+	if digestWith("SMS_2", "{code: SMS_1, use: SMS_2}") != want {
+		t.Error("the first replacement changed the digest")
+	}
+	if digestWith("SMS_3", "{code: SMS_1, use: SMS_3}, {code: SMS_2, use: SMS_3}") != want {
+		t.Error("the second replacement changed the digest")
+	}
+	if digestWith("SMS_3", "") == want {
+		t.Error("an unrelated template has the same digest")
+	}
+}

@@ -23,7 +23,7 @@ type List struct {
 	account  *Account
 	draft    *Draft // an empty Draft for a submit_multi
 	now      time.Time
-	schedule string
+	schedule submittedSchedule
 	named    bool // the client has named the template
 
 	// fill checks all fields except the destination, and overwrites msg with them.
@@ -36,7 +36,8 @@ type List struct {
 // NewList checks all fields of d except Dest. Any error is returned later, by
 // [List.MaySubmitTo].
 func (c *Current) NewList(a *Account, d *Draft, now time.Time) *List {
-	l := &List{current: c, account: a, draft: d, now: now, schedule: d.schedule(), named: d.TemplateCode != "", seen: make(map[string]bool)}
+	l := &List{current: c, account: a, draft: d, now: now, schedule: submittedSchedule{text: d.schedule()},
+		named: d.TemplateCode != "", seen: make(map[string]bool)}
 	l.fill = func(msg *store.Message, to destination) error {
 		if err := c.checkPause(PauseAccount, a.SystemID); err != nil {
 			return err
@@ -55,7 +56,7 @@ func (c *Current) NewList(a *Account, d *Draft, now time.Time) *List {
 // NewMulti checks all fields of a submit_multi except the destinations. An error refuses the whole
 // request. [List.MaySubmitAddress] checks each destination.
 func (c *Current) NewMulti(a *Account, m *smpp.SubmitMulti, now time.Time) (*List, error) {
-	l := &List{current: c, account: a, draft: new(Draft), now: now, schedule: m.Message.ScheduleDeliveryTime,
+	l := &List{current: c, account: a, draft: new(Draft), now: now, schedule: a.readSchedule(m.Message.ScheduleDeliveryTime, now),
 		named: a.namesTemplate(&m.Message), seen: make(map[string]bool, len(m.Destinations))}
 	l.fill = func(msg *store.Message, to destination) error { return c.fillMulti(a, msg, &m.Message, to, now) }
 	hasContent := func(d smpp.Destination) bool {
@@ -162,6 +163,6 @@ func (c *Current) MaySubmitMulti(a *Account, content *store.Message, m *smpp.Sub
 // MaySubmitTo checks one destination of a submit_multi and sets it in msg. It returns the caps
 // that apply. The map "seen" holds the phone numbers of the earlier destinations.
 func (c *Current) MaySubmitTo(a *Account, msg *store.Message, to store.Address, scheduled string, seen map[string]bool) (caps uint64, err error) {
-	l := List{current: c, account: a, schedule: scheduled, seen: seen}
+	l := List{current: c, account: a, schedule: a.readSchedule(scheduled, c.node.Now()), seen: seen}
 	return l.check(msg, to)
 }

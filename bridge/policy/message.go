@@ -44,7 +44,7 @@ func (a *Account) fillMessage(msg *store.Message, m *smpp.SubmitSM, now time.Tim
 	if a.Ack == AckSubmitted && msg.Segment.Total == 0 {
 		msg.AnswerBy = now.Add(a.AckWithin.Std()).UnixMilli()
 	}
-	err := a.fillDestination(msg, to, m.ScheduleDeliveryTime)
+	err := a.fillDestination(msg, to, a.readSchedule(m.ScheduleDeliveryTime, now))
 	// The digest covers AnswerBy, and must stay the same when the schedule has passed.
 	if msg.SendAt != 0 {
 		msg.AnswerBy = 0
@@ -122,14 +122,14 @@ func (a *Account) fillText(msg *store.Message, m *smpp.SubmitSM, n namedContent)
 
 // fillDestination records which phone number format the client uses, and then calls
 // setDestination.
-func (a *Account) fillDestination(msg *store.Message, to store.Address, scheduled string) error {
+func (a *Account) fillDestination(msg *store.Message, to store.Address, schedule submittedSchedule) error {
 	a.LearnTON(to, msg.TemplateCode)
-	return a.setDestination(msg, to, scheduled)
+	return a.setDestination(msg, to, schedule)
 }
 
 // setDestination sets the destination and the normalized phone number of msg. If the account
 // filters duplicate submits, it also sets the digest that identifies duplicates.
-func (a *Account) setDestination(msg *store.Message, to store.Address, scheduled string) (err error) {
+func (a *Account) setDestination(msg *store.Message, to store.Address, schedule submittedSchedule) (err error) {
 	msg.Dest = to
 	var mainland bool
 	if msg.Phone, mainland, err = a.readAddress(to); err != nil {
@@ -143,10 +143,7 @@ func (a *Account) setDestination(msg *store.Message, to store.Address, scheduled
 		}
 	}
 	if a.Dedupe > 0 {
-		msg.Digest, msg.DedupeFor = a.digestOf(msg, scheduled), a.Dedupe.Std().Milliseconds()
-		if msg.Segment.Total > 0 && a.clusterVersion() >= store.WholeTextVersion {
-			msg.Params = scheduled // for the digest of the whole text
-		}
+		a.setDigests(msg, schedule)
 	}
 	return nil
 }

@@ -40,7 +40,7 @@ accounts: [{system_id: a, password_hash: "HASH", sign_name: 测试, country_code
 		{"44", "", "13105550123", 0, "4413105550123"},
 	} {
 		m := store.Message{TemplateCode: tt.template}
-		if err := accounts[tt.country].setDestination(&m, store.Address{TON: tt.ton, Addr: tt.addr}, ""); err != nil {
+		if err := accounts[tt.country].setDestination(&m, store.Address{TON: tt.ton, Addr: tt.addr}, submittedSchedule{}); err != nil {
 			t.Fatalf("%+v: %v", tt, err)
 		}
 		for code, changed := range accounts {
