@@ -141,6 +141,9 @@ func (s *simulation) stepClock(d *dice, i int) {
 	n.skew.Store(int64(step))
 	time.Sleep(d.duration(sec, 5*sec))
 	n.skew.Store(0)
+	// The others know the wrong time until their next poll. Another step before that would leave
+	// them no majority of right clocks.
+	time.Sleep(cluster.DefaultPulseInterval)
 }
 
 func (s *simulation) drainNode(d *dice, i int) {
