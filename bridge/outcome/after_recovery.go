@@ -59,6 +59,10 @@ func (o *Outcomes) decideHeld(ctx context.Context, it *store.DueItem, a *store.A
 // message's possible routes cannot be queried.
 func (o *Outcomes) findHeld(ctx context.Context, it *store.DueItem, a *store.Attempt) (found provider.Found, own bool, err error) {
 	pol := o.policy.Load()
+	pauses, err := o.policy.LoadPauses()
+	if err != nil {
+		return found, false, err
+	}
 	acct := pol.Accounts[it.Message.Account]
 	var unasked error
 	since := min(a.Begun, it.Status.AcceptedAt)
@@ -91,7 +95,7 @@ func (o *Outcomes) findHeld(ctx context.Context, it *store.DueItem, a *store.Att
 			case !found.Known && s.Found.Known && mayBeCall(pol, s, m.TemplateCode):
 				found.WithoutOutID = &sent
 				continue
-			case !lost || !carries(pol, s, &m):
+			case !lost || !carries(pol, pauses, s, &m):
 				continue
 			}
 			if !found.Final {
@@ -131,11 +135,11 @@ func routesToSearch(pol *policy.Policy, a *store.Attempt) []string {
 }
 
 // carries reports whether an SMS has the template and all parameter values of m.
-func carries(pol *policy.Policy, s *provider.SentSMS, m *store.Message) bool {
+func carries(pol *policy.Policy, pauses *policy.Pauses, s *provider.SentSMS, m *store.Message) bool {
 	if m.TemplateCode != "" && sameTemplate(pol, s.Template, m.TemplateCode) {
 		return hasValues(s.Content, m)
 	}
-	return carriesAsSuccessor(pol, s, *m)
+	return carriesAsSuccessor(pol, pauses, s, *m)
 }
 
 // hasValues reports whether a text has all known parameter values of m. Spaces are ignored, because

@@ -26,7 +26,7 @@ func TestCarries(t *testing.T) {
 		{"U", `{"a":"one"}`, "one", false},
 	} {
 		s := provider.SentSMS{Template: "T", Content: tt.content}
-		if got := carries(new(policy.Policy), &s, &store.Message{TemplateCode: tt.template, Params: tt.params}); got != tt.want {
+		if got := carries(new(policy.Policy), nil, &s, &store.Message{TemplateCode: tt.template, Params: tt.params}); got != tt.want {
 			t.Errorf("case %d %s: carries() = %t, want %t", i, fmt.Sprint(tt), got, tt.want)
 		}
 	}
@@ -56,13 +56,47 @@ func TestCarriesAcrossAReplacement(t *testing.T) {
 		{"SMS_1", "", "【旧名】知x", false},
 	} {
 		m := asSent(pol, "api", store.Message{Account: "shop", SignName: "旧名", TemplateCode: tt.stored, Params: `{"content":"x"}`})
-		if got := carries(pol, &provider.SentSMS{Template: tt.listed, Content: tt.content}, &m); got != tt.want {
+		if got := carries(pol, nil, &provider.SentSMS{Template: tt.listed, Content: tt.content}, &m); got != tt.want {
 			t.Errorf("%+v: got %t", tt, got)
 		}
 	}
 	long := store.Message{Account: "shop", TemplateCode: "SMS_1", DataCoding: 8, Text: "\x77\xe5\x00y"}
-	if !carries(pol, &provider.SentSMS{Template: "SMS_9", Content: "【测试】知y"}, &long) {
+	if !carries(pol, nil, &provider.SentSMS{Template: "SMS_9", Content: "【测试】知y"}, &long) {
 		t.Error("a long message that names its template is not recognised")
+	}
+}
+
+// The provider lists SMS_1 as approved, so only a pause suggests that SMS_9 has replaced it.
+func TestPausedTemplateMayHaveBeenReplaced(t *testing.T) {
+	for _, tt := range []struct {
+		paused, content string
+		want            bool
+	}{
+		{"SMS_1", "【测试】知x", true},
+		{"SMS_0", "【测试】知x", true}, // a former code
+		{"SMS_1", "【测试】知y", false},
+		{"SMS_2", "【测试】知x", false},
+	} {
+		inRig(t, tt.paused+tt.content, func(t *testing.T, r *rig) {
+			m := rigMessage()
+			m.SignName = "测试"
+			a := r.call("api", store.Outcome{}, m)
+			pause := policy.Pause{Kind: policy.PauseTemplate, Name: tt.paused, Mode: policy.PauseHold}
+			item, err := pause.PutItem()
+			if err == nil {
+				_, err = r.node.PutRecord(t.Context(), item)
+			}
+			if err != nil {
+				t.Fatal(err)
+			}
+			later := r.node.Store.OutID(a.ID + 10) // a call after the backup
+			r.apply(&store.Recover{Lineage: store.Lineage{1}})
+			r.api.rows = []provider.SentSMS{{OutID: later, Template: "SMS_9", Content: tt.content, Found: provider.Found{Known: true}}}
+			found, _, err := r.findHeld(t.Context(), r.item(a.Members[0].Number), &a)
+			if found.Known != tt.want || err != nil {
+				t.Errorf("found = %t, err = %v; want %t and no error", found.Known, err, tt.want)
+			}
+		})
 	}
 }
 
@@ -112,7 +146,7 @@ func TestWithdrawalWithTwoProviderAccounts(t *testing.T) {
 			short.SignName = "旧名"
 			long := store.Message{Account: "shop", Phone: short.Phone, TemplateCode: "SMS_1", DataCoding: 8, Text: "\x77\xe5\x00x"}
 			for kind, m := range map[string]store.Message{"short": short, "long": long} {
-				if got := carries(pol, &provider.SentSMS{Template: "SMS_9", Content: "【测试】知x"}, &m); got != tt.want {
+				if got := carries(pol, nil, &provider.SentSMS{Template: "SMS_9", Content: "【测试】知x"}, &m); got != tt.want {
 					t.Errorf("%s message: carries() = %t, want %t", kind, got, tt.want)
 				}
 			}

@@ -17,7 +17,7 @@ func sameTemplate(pol *policy.Policy, a, b string) bool {
 
 // carriesAsSuccessor reports whether an SMS is m, sent with a replacement of its template. It needs
 // no entry in former_templates, because a recovered policy can be older than the replacement.
-func carriesAsSuccessor(pol *policy.Policy, s *provider.SentSMS, m store.Message) bool {
+func carriesAsSuccessor(pol *policy.Policy, pauses *policy.Pauses, s *provider.SentSMS, m store.Message) bool {
 	acct, t := pol.Accounts[m.Account], pol.Templates[m.TemplateCode]
 	if acct == nil || t == nil || !mayReplace(pol, s.Template, t) {
 		return false
@@ -25,7 +25,9 @@ func carriesAsSuccessor(pol *policy.Policy, s *provider.SentSMS, m store.Message
 	if m.Params == "" { // The client of a long message has named the template.
 		_, _ = acct.MatchJoined(&m) // Without a match, m has no values, and no SMS fits.
 	}
-	if !isWithdrawn(acct, t, &m) { // Only a withdrawal suggests a replacement. Otherwise the SMS is another message.
+	// The provider can reject a template that it lists as approved. The operator's pause is then the only sign.
+	awaitsReplacement := pauses.PausedCode(t) != "" || isWithdrawn(acct, t, &m)
+	if !awaitsReplacement { // The SMS is another message.
 		return false
 	}
 	sign, found := beforeText(s.Content, t, m.Params)
