@@ -62,7 +62,7 @@ func TestAccountsAndTemplatesChangeWithoutAFile(t *testing.T) {
 	expect("", "template add SMS_100000002 --dry-run --lang zh", `警告：.*请删除 SMS_100000000`)
 	expect("", "template remove SMS_100000000 --use SMS_100000002", `ERROR .*first allow SMS_100000002 for these accounts: bank, vendor`)
 	n.run("template add SMS_100000002 --account bank --account vendor")
-	expect("", "template remove SMS_100000000 --use none", `ERROR .*default_msg_ids`)
+	expect("", "template remove SMS_100000000 --use none", `ERROR .*default_msg_ids.*--use SMS_100000002`)
 	expect("", "template remove SMS_100000000 --use SMS_100000002", `bank: 0.*do not carry over.*\+former_templates.*ERROR Nothing was changed`)
 	expect("", "template remove SMS_100000000 --dry-run --lang zh", `由 SMS_100000002 接替`)
 	expect("y\n", "template remove SMS_100000000", `SMS_100000000 is replaced with SMS_100000002`)

@@ -78,9 +78,14 @@ type TemplateRemoval struct {
 // enough to show a template that is used once a month.
 const RemovalPreviewDays = 35
 
-// UseSuccessor is a value of TemplateRemoval.Use. If the provider has withdrawn the template, it
-// selects an approved one with the same wording.
-const UseSuccessor = "auto"
+// These values of TemplateRemoval.Use ask for an approved template with the same text.
+const (
+	// UseSuccessor selects one only if the provider has withdrawn the template, because an operator
+	// may remove a working template in order to stop its messages.
+	UseSuccessor = "auto"
+	// FindSuccessor is for dry runs. It previews the replacement of any template, or says what is missing.
+	FindSuccessor = "find"
+)
 
 // These are the values of AccountPassword.Step.
 const (
@@ -180,6 +185,10 @@ type PolicyEdit struct {
 
 	// Successor is the TemplateCode that replaces a removed template.
 	Successor string `json:"successor,omitempty"`
+	// KeepsSettings is true if Successor takes over the entry of the removed template.
+	KeepsSettings bool `json:"keeps_settings,omitempty"`
+	// Offer is a TemplateCode that could replace a template, in the dry run of its removal.
+	Offer string `json:"offer,omitempty"`
 }
 
 // An EditRefusal is the response to a refused edit.
@@ -189,6 +198,7 @@ type EditRefusal struct {
 	Cause string   `json:"cause,omitempty"`
 	Args  []string `json:"args,omitempty"`
 	Field string   `json:"field,omitempty"` // the faulty setting or field of the request
+	Offer string   `json:"offer,omitempty"` // a TemplateCode that could replace the template whose removal is refused
 }
 
 // EditRefusalOf returns the status and the body of a [Client]'s error. The status is 0 if the node

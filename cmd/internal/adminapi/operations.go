@@ -279,7 +279,7 @@ var (
 		Required: "template", Summary: "Add a template that Alibaba Cloud has approved"})
 	RemoveTemplate = defineEdit[TemplateRemoval](Spec{Pattern: "POST /v1/templates/{code}/remove", ID: "removeTemplate",
 		Summary: "Remove a template that no unsent message needs, or replace it: use is a TemplateCode, or auto for the successor of a withdrawn template. " +
-			"end_waiting has no effect. A template in a route's list requires the role admin."})
+			"A dry run with find previews the successor of any template. end_waiting has no effect. A template in a route's list requires the role admin."})
 	SetShorten = defineEdit[ShortenChange](Spec{Pattern: "POST /v1/templates/{code}/shorten", ID: "setShorten",
 		Required: "variables", Summary: "Switch the setting shorten of a template's variables"})
 	AddAccountTemplates = defineEdit[NewTemplates](Spec{Pattern: "POST /v1/accounts/{id}/templates", ID: "addAccountTemplates",

@@ -104,6 +104,8 @@ type Catalogs struct {
 	RoutedSignatures map[string][]string `json:"routed_signatures,omitempty"`
 	// FormerSignatures maps each replaced signature to the one that is sent instead.
 	FormerSignatures map[string]string `json:"former_signatures,omitempty"`
+	// WithdrawnTemplates lists the policy's templates that the provider has deleted, or lists without an approval.
+	WithdrawnTemplates []string `json:"withdrawn_templates,omitempty"`
 }
 
 // Outcomes is the response to GET /v1/outcomes.

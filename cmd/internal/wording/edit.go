@@ -12,6 +12,13 @@ import (
 
 // EditError explains why a node has refused an edit of the policy, or a test message.
 func (l *Language) EditError(status int, r adminapi.EditRefusal) string {
+	if r.Offer != "" {
+		return l.Text("successor.after_refusal", l.editCause(status, r), l.Text("successor.offer", r.Offer))
+	}
+	return l.editCause(status, r)
+}
+
+func (l *Language) editCause(status int, r adminapi.EditRefusal) string {
 	args := make([]any, len(r.Args))
 	for i, arg := range r.Args {
 		args[i] = arg

@@ -334,7 +334,7 @@
 'Find templates that overlap or that Alibaba Cloud would reject': '找出相互重叠或会被阿里云驳回的模板'
 'List the templates and signatures of the cloud accounts': '列出各云账号的模板和签名'
 'Print YAML for the approved templates and signatures that a policy lacks': '以 YAML 输出已审核通过、但策略中还没有的模板和签名'
-'Remove a template, or replace a withdrawn one': '删除模板，或更换已失效的模板'
+'Remove or replace a template': '删除或更换模板'
 'Decide which proposed templates may be submitted for review': '确认哪些草稿可以提交审核'
 
 # template add
@@ -493,10 +493,11 @@
 'only this cloud account': '只看该云账号'
 
 # template remove
-'Remove a template from the active policy, after a preview and confirmation. If the provider has withdrawn it, an approved template with the same text takes over its queued messages and its callers. The command refuses while an unsent message would be lost. "smppctl policy rollback" undoes the change.': |-
+'Remove a template from the active policy, after a preview and confirmation. With --use, an approved template with the same text takes over its queued messages and its callers. The preview names such a template, and selects it if the provider lists the old one as withdrawn. The command refuses while an unsent message would be lost.': |-
   预览并确认后，从当前策略中删除模板。
-  如果该模板已失效，排队中的短信和指定它的请求改用内容相同、已审核通过的模板。
-  只要有未发出的短信会因此丢失，命令就会拒绝。可用 smppctl policy rollback 撤回。
+  加上 --use，排队中的短信和指定它的请求改用内容相同、已审核通过的模板。
+  预览会给出这样的模板；如果服务商的列表显示旧模板已失效，则自动选用。
+  只要有未发出的短信会因此丢失，命令就会拒绝。
 'the template that replaces it: a code, none, or auto for the successor of a withdrawn template': '接替它的模板：模板编号、none（不更换）或 auto（失效时自动选择）'
 
 # template review

@@ -128,13 +128,19 @@ func (h *hospital) delivered(accepted int) int {
 	return strings.Count(strings.Join(h.receipts, "\n"), "stat:DELIVRD")
 }
 
-// fileDrafts copies each draft of the page into the simulator, with other names for its variables.
-func (h *hospital) fileDrafts(b *browser) (codes []string) {
+// cloudConsole returns a client that stands for the provider's own console. Its route is "console".
+func (h *hospital) cloudConsole() *aliyun.Client {
 	key, err := aliyun.Static("sim-key", daemontest.SimSecret, "")
 	must(h.t, err)
 	api, err := aliyun.New(aliyun.Config{Routes: []aliyun.Route{
 		{Name: "console", Endpoint: h.Addr("simulator"), Plain: true, Credentials: key, Workers: 1, Timeout: time.Minute}}})
 	must(h.t, err)
+	return api
+}
+
+// fileDrafts copies each draft of the page into the simulator, with other names for its variables.
+func (h *hospital) fileDrafts(b *browser) (codes []string) {
+	api := h.cloudConsole()
 	for _, fields := range eval[[][]string](b, `[...document.querySelectorAll('.draft')].map(d =>
 		[d.querySelector('[data-class]').dataset.class, d.querySelector('ul').textContent, ...[...d.querySelectorAll('.copy')].map(e => e.textContent)])`) {
 		a := aliyun.TemplateApplication{Class: fields[0], Signature: fields[2], Name: fields[3],
@@ -156,12 +162,15 @@ func (h *hospital) audit(code, status string) { h.review("template", code, statu
 
 // review sets the status of a "template" or a "sign" in the simulator.
 func (h *hospital) review(kind, code, status string) {
-	body := fmt.Sprintf(`{"account":"dev",%q:%q,"status":%q,"reason":"场景不明确"}`, kind, code, status)
+	h.putAudit(fmt.Sprintf(`{"account":"dev",%q:%q,"status":%q,"reason":"场景不明确"}`, kind, code, status))
+}
+
+func (h *hospital) putAudit(body string) {
 	req, err := http.NewRequest(http.MethodPut, "http://"+h.Addr("simulator")+"/sim/audit", strings.NewReader(body))
 	must(h.t, err)
 	resp, err := http.DefaultClient.Do(req)
 	must(h.t, err)
 	if resp.Body.Close(); resp.StatusCode >= http.StatusMultipleChoices {
-		h.t.Fatalf("audit of %s: %s", code, resp.Status)
+		h.t.Fatalf("audit %s: %s", body, resp.Status)
 	}
 }

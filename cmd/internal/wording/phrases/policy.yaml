@@ -308,6 +308,7 @@
 'the name %s still has opt-outs (%d). End one with: smppctl optout remove PHONE --account %s': '账号名 %s 下仍有退订记录（%d 条）。移除方法：smppctl optout remove 手机号 --account %s'
 'the name %s still has dead numbers. End one with: smppctl dead-numbers remove PHONE --account %s': '账号名 %s 下仍有空号记录。移除方法：smppctl dead-numbers remove 手机号 --account %s'
 '%s cannot replace %s, because the setting %s differs; make it equal in the policy, or choose another template': '%s 不能接替 %s，因为两者的 %s 不同；请在策略中改为一致，或另选模板'
+'%w; or, if nothing uses %s yet, remove it and repeat this step, so that it takes over the entry of %s (for other words, first set approved_text there)': '%w；如果 %s 尚未使用，也可以先删除它再执行本操作，由它沿用 %s 的配置（措辞不同时，请先在该配置中设置 approved_text）'
 'template %s is removed': '模板 %s 会被删除'
 'route %s is removed': '通道 %s 会被删除'
 'an account has the bind type http, but this node has no api.listen: set it in smppbridged.yaml, and restart the node': '有账号使用 HTTP 接入，但本节点尚未开启 HTTP 接口。请在 smppbridged.yaml 中设置 api.listen，然后重启节点'

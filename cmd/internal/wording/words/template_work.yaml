@@ -7,7 +7,7 @@ hidden.page: ["{1} The console's removal page is {2}", "{1}控制台的删除页
 hidden.remove: ["Remove {1}…", "删除 {1}…"]
 hidden.verdict: ["{1} takes the messages that match this template", "与此模板匹配的短信会优先使用 {1}"]
 hidden.added: ["The template {1} is added, but another one takes its messages", "已添加模板 {1}，但它的短信仍会使用另一个模板"]
-template.remove.add_first: ["If you are replacing this template, first add the new one for each account below. Otherwise, messages that are delivered today may be refused.", "如果是更换模板，请先为下列每个账号添加新模板，否则目前能正常发送的短信也可能被拒绝。"]
+template.remove.add_first: ["If another template should send these messages, choose “Replace…” on this template's page instead. Otherwise, messages that are delivered today may be refused.", "如果要改用其他模板发送，请回到该模板的页面选择“更换模板…”，否则目前能正常发送的短信也可能被拒绝。"]
 template.remove.callers: ["Callers that name the code {1}, over HTTP or in an SMPP parameter, will be refused.", "通过 HTTP 或 SMPP 参数直接指定模板编号 {1} 的请求将被拒绝。"]
 template.remove.settings: ["Its settings do not carry over to another template: variable rules (vars, including shorten), caps, counterparts at other providers, class, numbers and the clients' wording.", "该模板的设置不会转到其他模板，包括变量规则（vars，含 shorten）、总量限制、其他服务商的对应模板、类别、号码范围和客户端措辞。"]
 

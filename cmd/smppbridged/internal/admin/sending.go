@@ -182,7 +182,13 @@ func (s *Server) template(r request, _ empty) (adminapi.Template, error) {
 // catalog lists the templates of each provider account. The lists are in the replicated state.
 func (s *Server) catalog(request, empty) (adminapi.Catalogs, error) {
 	p := s.Policy()
-	return adminapi.Catalogs{Accounts: s.Bridge.Catalogs(), RoutedSignatures: routedSignatures(p), FormerSignatures: p.SignatureReplacements()}, nil
+	catalogs := s.Bridge.Catalogs()
+	return adminapi.Catalogs{
+		Accounts:           catalogs,
+		RoutedSignatures:   routedSignatures(p),
+		FormerSignatures:   p.SignatureReplacements(),
+		WithdrawnTemplates: policychange.WithdrawnTemplates(p, catalogs),
+	}, nil
 }
 
 func routedSignatures(p *configs.Policy) map[string][]string {

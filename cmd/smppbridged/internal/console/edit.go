@@ -114,6 +114,7 @@ type doneView struct {
 	Heading string
 	Verdict verdict // showDone sets it
 	Lead    string  // the verdict's second line
+	Next    *panel  // a step that the change still needs
 	Facts   []fact
 	Remark  string // stands below the facts
 	Notes   []string
@@ -132,15 +133,16 @@ func (r *request) showDone(v doneView) error {
 		v.Changes = parsePolicyDiff(v.Diff)
 		v.Panels = append(v.Panels, *policyUndoPanel(r, adminapi.PolicyVersion{Version: v.Version}))
 	}
-	v.Verdict = verdict{State: stateFine, Sentence: v.Heading, Detail: v.Lead, IsTitle: true}
+	v.Verdict = verdict{State: stateFine, Sentence: v.Heading, Detail: v.Lead, Panel: v.Next, IsTitle: true}
 	switch {
-	case len(v.Todos) > 0, len(v.Hidden) > 0:
+	case len(v.Todos) > 0, len(v.Hidden) > 0, v.Next != nil:
 		v.Verdict.State = stateNeedsYou
 	case len(v.Nodes) > 0:
 		v.Verdict.State = stateWaits
 	}
 	// The button must not lead away from a value to copy, or from other work on this page.
-	if len(v.Links) > 0 && len(v.Facts)+len(v.Todos)+len(v.Kept)+len(v.Hidden) == 0 && r.audience().offers(v.Links[0].URL) {
+	hasWork := v.Next != nil || len(v.Facts)+len(v.Todos)+len(v.Kept)+len(v.Hidden) > 0
+	if len(v.Links) > 0 && !hasWork && r.audience().offers(v.Links[0].URL) {
 		v.Verdict.Button, v.Links = &v.Links[0], v.Links[1:]
 	}
 	return r.render(page{Template: "done.html", Title: v.Heading, View: v})

@@ -86,7 +86,7 @@ func showTemplates(r *request, fault formFault) error {
 	if rows := v.Problems.folded().Rows; len(rows) > 0 && rows[0].Kind == adminapi.KindTemplate {
 		codes = []string{rows[0].Object} // The verdict is about this template only.
 	}
-	v.Verdict, v.Problems = r.judgeTemplates(v.Problems, v.answer(r), r.withdrawalCure(codes, approvals, v.SignatureReviews))
+	v.Verdict, v.Problems = r.judgeTemplates(v.Problems, v.answer(r), r.withdrawalCure(codes, v.SignatureReviews))
 	v.Long = v.Total+len(v.Unused.Rows)+len(v.Reviews.Rows) > shortList
 	p := page{Template: "sms_templates.html", Title: r.t("nav.templates"), Status: fault.Status, View: v}
 	if r.Method == http.MethodGet {
@@ -213,6 +213,7 @@ type templateView struct {
 	PauseError   error
 	Pause        pausePanel
 	Resend       link
+	Replace      link
 	Remove       link
 	Variables    link
 	Hidden       []adminapi.HiddenTemplate
@@ -278,6 +279,7 @@ func templatePage(r *request) error {
 	}
 	title := r.t("template.title", code)
 	v.Heading, v.Resend = cmp.Or(templateName(v.Approvals), title), r.linkTo(templateURL(code)+"/resend", "template.resend")
+	v.Replace = r.linkTo(replacementURL(code, adminapi.FindSuccessor), "successor.menu")
 	v.Remove = r.linkTo(removalURL(code), "template.remove")
 	v.Variables = r.linkTo(variablesURL(code, ""), "variables.label")
 	v.Hidden = r.hiddenTemplates(code)
@@ -285,7 +287,7 @@ func templatePage(r *request) error {
 	if err != nil {
 		return err
 	}
-	replacement := r.withdrawalCure([]string{code}, approvals, signatures)
+	replacement := r.withdrawalCure([]string{code}, signatures)
 	v.Verdict, v.Problems = r.judgeTemplates(v.Problems, v.answer(r), replacement)
 	return r.render(page{Template: "sms_template.html", Title: title, Refresh: everyMinute, View: v})
 }
@@ -294,7 +296,7 @@ func templatePage(r *request) error {
 func (v *templateView) answer(r *request) verdict {
 	if status := templateStatus(v.Template, v.Paused, v.Approvals); status != "" {
 		answer := verdict{State: stateNeedsYou, Sentence: r.t("messages.because", v.Code, r.t(status))}
-		if v.Paused == nil && isUnapproved(v.Approvals) {
+		if v.Paused == nil && slices.Contains(r.withdrawnTemplates(), v.Code) {
 			r.leadTo(&answer, r.replacementLink(v.Code))
 		}
 		return answer

@@ -43,10 +43,11 @@ func newestCodeFirst(a, b provider.CatalogTemplate) int {
 
 type templateForm struct {
 	adminapi.PolicyEdit
-	URL    string
-	Having string   // the accounts that get the template in any case
-	Others []option // the remaining accounts
-	Fault  formFault
+	URL       string
+	Having    string   // the accounts that get the template in any case
+	Others    []option // the remaining accounts
+	Takeovers []link   // replacements that keep the settings of a template with the same text
+	Fault     formFault
 }
 
 func newTemplatePage(r *request) error { return showNewTemplate(r, formFault{}) }
@@ -67,6 +68,7 @@ func showNewTemplate(r *request, fault formFault) error {
 	for _, id := range plan.Template.Accounts {
 		having[id] = true
 	}
+	f.Takeovers = r.takeoversBy(plan.Template)
 	ticked := append(r.URL.Query()["account"], r.PostForm["account"]...)
 	for _, id := range slices.Sorted(slices.Values(names["account"])) {
 		if !having[id] {

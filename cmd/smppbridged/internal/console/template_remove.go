@@ -15,6 +15,11 @@ import (
 
 func removalURL(code string) string { return templateURL(code) + "/remove" }
 
+// replacementURL leads to the preview of a replacement. The value of use is a code or [adminapi.FindSuccessor].
+func replacementURL(code, use string) string {
+	return removalURL(code) + "?use=" + url.QueryEscape(use)
+}
+
 type templateRemovalView struct {
 	adminapi.Template
 	URL       string
@@ -26,7 +31,7 @@ type templateRemovalView struct {
 	Possible  bool
 	Heading   string
 	Replacing bool // the template has a successor, or needs one
-	Add       link // makes the successor available
+	Next      link // leads to an offered replacement, or makes the successor available
 	Fault     formFault
 }
 
@@ -50,14 +55,19 @@ func showTemplateRemoval(r *request, fault formFault) error {
 	} else if err != nil {
 		return err
 	}
-	if refusal.Cause == "successor_missing" || refusal.Cause == "successor_accounts" {
+	if refusal.Cause == "successor_accounts" {
 		use := refusal.Args[0]
 		query := url.Values{"account": v.Accounts}
-		v.Add = link{r.t("unused.add_title", use), templateURL(use) + "/add?" + query.Encode(), true}
+		v.Next = link{r.t("unused.add_title", use), templateURL(use) + "/add?" + query.Encode(), true}
 	}
-	approvals, _ := templateApprovals(r) // They only select the heading and the hints.
-	needsSuccessor := !v.Possible && probe.Use != "" && isUnapproved(approvals[code])
-	v.Replacing = v.Plan.Successor != "" || needsSuccessor
+	if offer := cmp.Or(v.Plan.Offer, refusal.Offer); offer != "" {
+		v.Next = link{r.t("successor.with", offer), replacementURL(code, offer), true}
+	}
+	v.Replacing = probe.Use != ""
+	if probe.Use == adminapi.UseSuccessor {
+		needsSuccessor := !v.Possible && slices.Contains(r.withdrawnTemplates(), code)
+		v.Replacing = v.Plan.Successor != "" || needsSuccessor
+	}
 	v.Heading = r.t("template.remove.title", code)
 	if v.Replacing {
 		v.Heading = r.t("successor.title", code)
@@ -82,26 +92,59 @@ func (r *request) successor() string {
 	return use
 }
 
-// isUnapproved reports whether each provider account has withdrawn or deleted a template.
-func isUnapproved(approvals []templateApproval) bool {
-	return len(approvals) > 0 && !slices.ContainsFunc(approvals, func(a templateApproval) bool { return a.State.Passed() })
+// withdrawnTemplates returns the codes of the withdrawn templates. It returns none after an error,
+// because they only select links and headings.
+func (r *request) withdrawnTemplates() []string {
+	catalogs, _ := r.catalogs()
+	return catalogs.WithdrawnTemplates
 }
 
 func (r *request) replacementLink(code string) link {
-	return link{r.t("successor.label", code), removalURL(code), r.mayOpen(removalURL(code))}
+	return link{r.t("successor.label", code), replacementURL(code, adminapi.FindSuccessor), r.mayOpen(removalURL(code))}
 }
 
-// replaceableBy returns a link for each unapproved template that has the wording of a new one.
+// replaceableBy returns a link for each withdrawn template that has the wording of an added one.
 func (r *request) replaceableBy(added *adminapi.Template) (links []link) {
 	// After an error, the pages of those templates still have the link.
 	list, _ := adminapi.ListTemplates.Call(r.Context(), r, adminapi.Empty{}, nil)
-	approvals, _ := templateApprovals(r)
+	withdrawn := r.withdrawnTemplates()
 	for _, t := range list.Templates {
-		if isUnapproved(approvals[t.Code]) && templatecheck.SameWording(cmp.Or(t.ApprovedText, t.Text), added.Text) {
+		if slices.Contains(withdrawn, t.Code) && templatecheck.SameWording(cmp.Or(t.ApprovedText, t.Text), added.Text) {
 			links = append(links, r.replacementLink(t.Code))
 		}
 	}
 	return links
+}
+
+// takeoversBy returns a link for each entry that a template can take over, instead of being added.
+func (r *request) takeoversBy(next *adminapi.Template) (links []link) {
+	list, _ := adminapi.ListTemplates.Call(r.Context(), r, adminapi.Empty{}, nil) // The form works without the links.
+	for _, t := range list.Templates {
+		if t.Code == next.Code {
+			return nil
+		}
+		if cmp.Or(t.ApprovedText, t.Text) == next.Text {
+			links = append(links, link{r.t("successor.label", t.Code), replacementURL(t.Code, next.Code), true})
+		}
+	}
+	return links
+}
+
+// offerResume makes it the next step after a replacement to end a pause that holds the successor's messages.
+func (r *request) offerResume(v *doneView) {
+	// After an error, the warnings still name the pause.
+	t, _ := adminapi.GetTemplate.Call(r.Context(), r, adminapi.Empty{}, nil, v.Successor)
+	brakes, _ := adminapi.ListBrakes.Call(r.Context(), r, adminapi.Empty{}, nil)
+	for _, p := range brakes.Brakes {
+		holdsSuccessor := p.Kind == policy.PauseTemplate && (p.Name == t.Code || slices.Contains(t.Replaces, p.Name))
+		if holdsSuccessor {
+			resume := newPausePanel(r, p.Kind, p.Name, &p)
+			resume.Primary = true
+			v.Lead = r.t("successor.still_paused", p.Name)
+			v.Next = &resume.panel
+			return
+		}
+	}
 }
 
 // showRemovedTemplate leads from a former template to its replacement.
@@ -150,6 +193,8 @@ func removeTemplate(r *request) error {
 	v := doneView{PolicyEdit: done, Heading: r.t("template.remove.done", code), Links: []link{r.linkTo("/templates", "nav.templates")}}
 	if done.Successor != "" {
 		v.Heading = r.t("successor.done", code, done.Successor)
+		v.Links = []link{r.linkTo(templateURL(done.Successor), "done.template")}
+		r.offerResume(&v)
 		return r.showDone(v)
 	}
 	if pauses, err := pausesOf(r, policy.PauseTemplate); err == nil && pauses[code] != nil {

@@ -41,25 +41,28 @@ func TestTemplatesPageListsUnapprovedSignatures(t *testing.T) {
 }
 
 func TestAlarmsLeadToTheReplacement(t *testing.T) {
-	const removeT = `big" href="/templates/T/remove"`
-	template := func(state string) string { return `{"templates":[{"code":"T","state":"` + state + `"}]},` }
-	for accounts, want := range map[string]string{
-		rejectedSignature: `big" ` + replaceS,
-		noSignature:       `big" ` + replaceS,
-		template("withdrawn") + approvedSignature:                     removeT,
-		template("pending") + approvedSignature:                       removeT,
-		template("rejected") + template("passed") + approvedSignature: "!" + removeT,
+	const replaceT = `big" href="/templates/T/remove?use=find"`
+	withdrawnT := usingS(approvedSignature)
+	withdrawnT.answers["/v1/catalog"] = `{"withdrawn_templates":["T"],"accounts":[{"templates":[{"code":"T","state":"rejected"}]}]}`
+	for name, tt := range map[string]struct {
+		site
+		want string
+	}{
+		"rejected signature": {usingS(rejectedSignature), `big" ` + replaceS},
+		"absent signature":   {usingS(noSignature), `big" ` + replaceS},
+		"withdrawn template": {withdrawnT, replaceT},
+		"all are approved":   {usingS(approvedSignature), "!" + replaceT},
 	} {
-		s := usingS(accounts)
+		s := tt.site
 		s.problems = problemsNamed("TemplateWithdrawn")
-		wantTexts(t, "withdrawn: "+accounts, s.verdictOf(t, "/templates"), want, "template-withdrawn")
+		wantTexts(t, "withdrawn: "+name, s.verdictOf(t, "/templates"), tt.want, "template-withdrawn")
 		s.problems = problemsNamed("TemplateBlocked")
-		wantTexts(t, "blocked, the list: "+accounts, s.verdictOf(t, "/templates"), want)
-		wantTexts(t, "blocked: "+accounts, s.verdictOf(t, "/templates/T"), want, "template-blocked")
+		wantTexts(t, "blocked, the list: "+name, s.verdictOf(t, "/templates"), tt.want)
+		wantTexts(t, "blocked: "+name, s.verdictOf(t, "/templates/T"), tt.want, "template-blocked")
 		s.problems.Problems[0].Object = "Other"
-		wantTexts(t, "another template: "+accounts, s.verdictOf(t, "/templates"), "!"+removeT)
+		wantTexts(t, "another template: "+name, s.verdictOf(t, "/templates"), "!"+replaceT)
 		s.problems = problemsNamed("TemplateVariablesDiffer")
-		wantTexts(t, "another alarm: "+accounts, s.verdictOf(t, "/templates"), "!"+removeT, "!"+replaceS)
+		wantTexts(t, "another alarm: "+name, s.verdictOf(t, "/templates"), "!"+replaceT, "!"+replaceS)
 	}
-	wantTexts(t, "before any alarm", usingS(template("withdrawn")+approvedSignature).verdictOf(t, "/templates/T"), removeT)
+	wantTexts(t, "before any alarm", withdrawnT.verdictOf(t, "/templates/T"), replaceT)
 }

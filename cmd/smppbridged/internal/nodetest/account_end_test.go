@@ -68,6 +68,8 @@ func TestEndWaitingEndsScheduledMessagesAtOnce(t *testing.T) {
 		Want(t, "a message that can still be sent has ended", s.State(kept) == store.StateFinal, false)
 		awaitProblem(s, "TemplateBlocked", "SMS_100000001")
 		wantTexts(t, fmt.Sprint(problemsFor(root)), "the policy lacks", "!Alibaba Cloud refuses")
+		wait(t, t.Context(), time.Minute)
+		root.browse(200, "/templates/SMS_100000001").shows("the policy lacks", "!Replace SMS_100000001")
 	})
 }
 

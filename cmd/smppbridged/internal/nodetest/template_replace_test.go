@@ -4,13 +4,16 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"reflect"
 	"strings"
 	"testing"
 	"time"
 
 	"smppbridge/bridge/aliyun/aliyunsim"
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/policytext"
 	"smppbridge/cmd/smppbridged/internal/node"
+	"smppbridge/configs"
 	"smppbridge/smpp"
 	"smppbridge/store"
 )
@@ -18,6 +21,7 @@ import (
 const (
 	welcomeText    = "王伟您好，欢迎入职。"
 	welcomeRemoval = "/templates/SMS_5/remove"
+	welcomeSearch  = welcomeRemoval + "?use=find"
 	replaceWelcome = "POST /v1" + welcomeRemoval + ` {"use":"SMS_6"}`
 	addWelcomeTwin = `POST /v1/templates {"template":"SMS_6","accounts":["otp","slow"]}`
 	welcomeTwin    = `{code: SMS_6, class: notice, text: "` + welcomeWording + `"}`
@@ -57,17 +61,21 @@ func TestWithdrawnTemplateIsReplaced(t *testing.T) {
 		id := submitEachKind(0)
 		user.browse(200, "/templates/SMS_5").shows("Replace SMS_5…")
 		user.browse(200, welcomeRemoval).shows("get it approved again", "!Wait until")
+		user.browse(200, welcomeSearch).shows("No successor of SMS_5", welcomeWording, `!name="base"`)
 
 		setApproval(s, "SMS_6", aliyunsim.StatusPass)
-		user.browse(200, welcomeRemoval).shows("first add it", "/templates/SMS_6/add?account=otp")
-		user.browse(200, "/templates/SMS_6/add?account=otp").submit(200, "Add the template").shows("Replace SMS_5…")
+		user.browse(200, welcomeRemoval).shows("SMS_6 replaces SMS_5", "The settings of SMS_5 stay")
+		adding := user.browse(200, "/templates/SMS_6/add?account=otp")
+		adding.shows(welcomeRemoval + "?use=SMS_6")
+		adding.submit(200, "Add the template").shows("Replace SMS_5…")
+		user.browse(200, "/templates/SMS_6/add").shows("!" + welcomeRemoval + "?use=SMS_6")
 		user.browse(200, welcomeRemoval).shows("these accounts: slow.", "/templates/SMS_6/add")
 		user.expect(200, addWelcomeTwin, `POST /v1/brakes {"kind":"template","name":"SMS_5","reason":"in doubt"}`)
 		Want(t, "cause without use", user.expect(409, "POST /v1"+welcomeRemoval+" {}").field("cause"), "template_needed")
 		user.browse(200, welcomeRemoval+"?use=").shows("Unsent messages may still need")
 		form := user.browse(200, welcomeRemoval)
 		form.shows("SMS_6 replaces SMS_5", "do not carry over", "SMS_5 is paused", "!will be refused")
-		form.submit(200, "Replace the template").shows("SMS_5 is replaced with SMS_6")
+		form.submit(200, "Replace the template").shows("SMS_5 is replaced with SMS_6", "until you resume SMS_5", "verdict warn")
 
 		submitEachKind(0) // duplicates
 		later := submitEachKind(3)
@@ -92,6 +100,128 @@ func TestWithdrawnTemplateIsReplaced(t *testing.T) {
 		Want(t, "cause", user.expect(409, `POST /v1/templates {"template":"SMS_5"}`).field("cause"), "former_template")
 		wantTexts(t, user.expect(200, "POST /v1/templates/SMS_6/remove {}").body, "name the code SMS_5")
 		wantTexts(t, string(s.Store.Policy().Doc), "!SMS_5")
+	})
+}
+
+// The provider rejects SMS_5, but lists it as approved.
+func TestUnavailableTemplateIsReplacedAndRestored(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		s, user := startTemplateWork(t)
+		entry := `{code: SMS_5, class: notice, text: "你好${name}", approved_text: "` + welcomeWording + `", vars: {name: {shorten: true}}, tencent: {id: "7"}}`
+		original := strings.NewReplacer(
+			"routes:", "  - "+entry+"\ncaps: [{name: welcomes, template: SMS_5, per: day, limit: 9}]\nroutes:",
+			"plain: true", "plain: true, templates: [SMS_100000001, SMS_100000003, SMS_5]",
+			"[SMS_100000001]", "[SMS_100000001, SMS_5]",
+		).Replace(string(s.Opts.Policy))
+		postPolicy(s, adminapi.PolicyRequest{Document: original}, 200)
+		wantPolicy := func(code, former string) {
+			t.Helper()
+			want := policytext.Parse([]byte(strings.ReplaceAll(original, "SMS_5", code)))
+			want.FormerTemplates = []configs.FormerTemplate{{Code: former, Use: code}}
+			if got := s.Store.Policy().Doc; !reflect.DeepEqual(policytext.Parse(got), want) {
+				t.Errorf("want only %s in the place of %s, got:\n%s", code, former, got)
+			}
+		}
+		preview := user.expect(200, "POST /v1"+welcomeRemoval+` {"use":"auto","dry_run":true}`)
+		wantTexts(t, preview.body, "!former_templates")
+		Want(t, "offer", preview.field("offer"), "SMS_6")
+		user.browse(200, welcomeRemoval).shows("Remove the template", welcomeRemoval+"?use=SMS_6")
+		user.expect(409, "POST /v1"+welcomeRemoval+` {"use":"find"}`)
+
+		audit := aliyunsim.Audit{Account: aliyunsim.DevConfig().Accounts[0].Name, Template: "SMS_5", Status: aliyunsim.StatusPass, RejectWith: "isv.SMS_TEMPLATE_ILLEGAL"}
+		Want(t, "error", s.Sim.SetAudit(audit), nil)
+		esme := s.Bind("otp", smpp.Transmitter)
+		esme.MustSubmit(keptPhone(0), "你好王伟")
+		awaitProblem(s, "TemplateBlocked", "SMS_5")
+		wantTexts(t, user.expect(200, "GET /v1/problems").body, "template remove SMS_5 --use")
+		user.expect(200, `POST /v1/brakes {"kind":"template","name":"SMS_5"}`)
+		esme.MustSubmit(keptPhone(1), "你好王伟")
+		wait(t, t.Context(), time.Minute)
+		for _, page := range []string{"/templates", "/templates/SMS_5"} {
+			user.browse(200, page).shows("Replace SMS_5…")
+		}
+		refusal := user.expect(409, "POST /v1"+welcomeRemoval+` {"use":"auto"}`)
+		Want(t, "cause", refusal.field("cause"), "template_needed")
+		wantTexts(t, refusal.body, "--use SMS_6")
+
+		user.browse(200, welcomeSearch).submit(200, "Replace the template").submit(303, "Resume SMS_5")
+		wantPolicy("SMS_6", "SMS_5")
+		esme.MustSubmit(keptPhone(2), "你好主机10.0.0.7")
+		wantSMS(s, 2)
+		awaitProblem(s, "TemplateBlocked", "SMS_5")
+		user.browse(200, "/templates").shows("!Replace SMS_5…")
+		user.browse(200, "/templates/SMS_6/remove?use=find").shows("No successor of SMS_6")
+		wantTexts(t, user.expect(200, `POST /v1/templates/SMS_6/remove {"use":"auto","dry_run":true}`).body, `!"offer"`)
+
+		setApproval(s, "SMS_5", aliyunsim.StatusPass)
+		setApproval(s, "SMS_6", aliyunsim.StatusNotPass)
+		esme.MustSubmit(keptPhone(3), "你好王伟")
+		Want(t, "cause", user.expect(409, `POST /v1/templates/SMS_6/remove {"use":"auto"}`).field("cause"), "template_stranded")
+		Want(t, "cause", user.expect(409, `POST /v1/templates/SMS_100000001/remove {"use":"SMS_5"}`).field("cause"), "former_template")
+		user.expect(200, `POST /v1/templates/SMS_6/remove {"use":"SMS_5"}`)
+		wantPolicy("SMS_5", "SMS_6")
+		wantSMS(s, 3)
+		Want(t, "template after the reversal", s.Sim.Ledger()[2].Template, "SMS_5")
+	})
+}
+
+func TestSuccessorOutsideThePolicyMustFit(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		const reworded = "${name}您好，欢迎加入。"
+		sim, addr := newSimulator(t, func(c *aliyunsim.Config) {
+			c.Accounts[0].Templates = append(c.Accounts[0].Templates,
+				aliyunsim.Template{Code: "SMS_6", Type: aliyunsim.TypeNotice, Content: welcomeWording},
+				aliyunsim.Template{Code: "SMS_11", Type: aliyunsim.TypePromotion, Content: welcomeWording},
+				aliyunsim.Template{Code: "SMS_12", Type: aliyunsim.TypeInternational, Content: welcomeWording},
+				aliyunsim.Template{Code: "SMS_13", Type: aliyunsim.TypeNotice, Content: "${who}您好，欢迎加入。"},
+				aliyunsim.Template{Code: "SMS_14", Type: aliyunsim.TypeNotice, Content: reworded},
+				aliyunsim.Template{Code: "SMS_15", Type: aliyunsim.TypeNotice, Content: "${b}与${a}"})
+		})
+		s := NewSystem(t, sim, addr)
+		s.Start()
+		s.EndWithTest()
+		const notice = `class: notice, text: "` + welcomeWording + `"`
+		for _, tt := range []struct{ entry, route, use, cause string }{
+			{entry: notice, use: "SMS_6"},
+			{entry: notice, use: "SMS_99", cause: "successor_missing"},
+			{entry: notice, use: "SMS_11", cause: "successor_type"},
+			{entry: notice, use: "SMS_12", cause: "successor_type"},
+			{entry: notice + ", numbers: international", use: "SMS_12"},
+			{entry: notice + ", numbers: international", use: "SMS_6", cause: "successor_type"},
+			{entry: strings.Replace(notice, "notice", "promotion", 1), use: "SMS_11"},
+			{entry: notice, use: "SMS_13", cause: "successor_variables"},
+			{entry: `class: notice, text: "${a}与${b}"`, use: "SMS_15", cause: "successor_variables"},
+			{entry: notice, use: "SMS_14", cause: "successor_wording"},
+			{entry: notice + `, approved_text: "` + reworded + `"`, use: "SMS_14"},
+			{entry: notice, route: "account: second, endpoint: '127.0.0.1:1', plain: true", use: "SMS_6", cause: "successor_cloud_account"},
+		} {
+			doc := strings.Replace(string(s.Opts.Policy), "routes:", "  - {code: SMS_5, "+tt.entry+"}\nroutes:", 1)
+			doc = strings.ReplaceAll(doc, "[SMS_100000003]", "[]")
+			if tt.route != "" {
+				doc = strings.Replace(doc, "plain: true", "plain: true, templates: "+codesAndNotices, 1)
+				doc = strings.Replace(doc, "routes:", "routes:\n  - {name: second, "+tt.route+"}", 1)
+			}
+			postPolicy(s, adminapi.PolicyRequest{Document: doc}, 200)
+			request := "POST /v1" + welcomeRemoval + ` {"dry_run":true,"use":"` + tt.use + `"}`
+			if tt.cause == "" {
+				Want(t, fmt.Sprint(tt), rootOf(s).expect(200, request).field("successor"), tt.use)
+			} else {
+				Want(t, fmt.Sprint(tt), rootOf(s).expect(409, request).field("cause"), tt.cause)
+			}
+		}
+	})
+}
+
+func TestPreviewFindsANewApproval(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		s, user := startTemplateWork(t)
+		for _, use := range []string{"SMS_6", "auto", "find"} {
+			setApproval(s, "SMS_6", aliyunsim.StatusInit)
+			Want(t, "cause", user.expect(409, replaceWelcome).field("cause"), "successor_unapproved")
+			approval := aliyunsim.Audit{Account: aliyunsim.DevConfig().Accounts[0].Name, Template: "SMS_6", Status: aliyunsim.StatusPass}
+			Want(t, "error", s.Sim.SetAudit(approval), nil)
+			wantTexts(t, user.expect(200, "POST /v1"+welcomeRemoval+` {"dry_run":true,"use":"`+use+`"}`).body, "SMS_6")
+		}
 	})
 }
 
@@ -216,7 +346,7 @@ func TestUnfitSuccessorIsRefused(t *testing.T) {
 		setApproval(s, "SMS_5", aliyunsim.StatusNotPass)
 		submitLong(s.Bind("test", smpp.Transmitter), Phone, welcomeText)
 		for _, tt := range []struct{ old, next, want string }{
-			{welcomeTwin, strings.Replace(welcomeTwin, "欢迎", "恭喜", 1), "setting text differs"},
+			{welcomeTwin, strings.Replace(welcomeTwin, "欢迎", "恭喜", 1), "first set approved_text there"},
 			{"SMS_6,", `SMS_6, approved_text: "${name}您好",`, "setting approved_text differs"},
 			{"SMS_6, class: notice", "SMS_6, class: otp", "setting class differs"},
 			{"SMS_6,", "SMS_6, numbers: any,", "setting numbers differs"},
@@ -262,5 +392,6 @@ func TestTemplateReplacementNeedsTheClusterVersion(t *testing.T) {
 		postPolicy(s, twinPolicy(s), 200)
 		Want(t, "cause", rootOf(s).expect(409, replaceWelcome).field("cause"), "successor_version")
 		rootOf(s).expect(200, "POST /v1"+welcomeRemoval+" {}")
+		Want(t, "cause outside the policy", rootOf(s).expect(409, `POST /v1/templates/SMS_6/remove {"use":"SMS_100000002"}`).field("cause"), "successor_version")
 	})
 }

@@ -107,7 +107,10 @@ func (s *Service) editVersion(ctx context.Context, cur store.Policy, o adminapi.
 
 // Refuse returns a refusal whose sentence is "edit.CAUSE" in package wording.
 func Refuse(status int, field, cause string, args ...string) error {
-	body := adminapi.EditRefusal{Cause: cause, Args: args, Field: field}
+	return refuseWith(status, adminapi.EditRefusal{Cause: cause, Args: args, Field: field})
+}
+
+func refuseWith(status int, body adminapi.EditRefusal) error {
 	body.Error = wording.Languages()[wording.English].EditError(status, body)
 	return &adminapi.Refusal{Status: status, Err: errors.New(body.Error), Body: body}
 }

@@ -2,55 +2,99 @@ package policychange
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"slices"
 	"strings"
+	"time"
 
 	"smppbridge/bridge/policy"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/policytext"
 	"smppbridge/cmd/internal/wording"
 	"smppbridge/configs"
+	"smppbridge/configs/textfile"
 )
 
-// RemoveTemplate removes a template with its caps, and takes it out of the lists of accounts and
-// routes. With a successor, it lists the template in former_templates. It refuses while a message
-// may still need the template.
-func (s *Service) RemoveTemplate(ctx context.Context, code string, req adminapi.TemplateRemoval) (adminapi.PolicyEdit, error) {
+// searchWithin is the timeout for fetching the catalogs before a preview looks for a successor.
+const searchWithin = 10 * time.Second
+
+// RemoveTemplate removes a template from the policy, or replaces it with a successor. It refuses
+// while a message may still need the template.
+func (s *Service) RemoveTemplate(ctx context.Context, code string, req adminapi.TemplateRemoval) (none adminapi.PolicyEdit, err error) {
 	req.EndWaiting = false
+	req.Use = strings.TrimSpace(textfile.Fold(req.Use))
+	if err := s.askAboutSuccessor(ctx, code, req); err != nil {
+		return none, err
+	}
 	words := wording.FromContext(ctx)
 	var warnings []string
+	var offer string
 	command := adminapi.NewPolicyCommand(adminapi.CommandTemplateRemove, shorten(code))
 	out, err := s.edit(ctx, req.EditOptions, command, func(d *draft) error {
+		offer = ""
 		t, known := adminapi.TemplateOf(d.old, code)
 		if !known {
 			return Refuse(http.StatusNotFound, "", "template_unknown", shorten(code))
 		}
-		c := succession{service: s, doc: d.old, catalogs: s.Bridge.Catalogs(), former: templateIn(d.old, code), accounts: t.Accounts}
-		use, err := c.choose(req.Use)
+		c := s.newSuccession(d.old, code)
+		use, err := c.choose(req)
 		if err != nil {
 			return words.WithTranslation(err)
 		}
 		if use == "" {
-			err = d.dropReferences(code)
+			offer, _ = c.find() // An unfit candidate is not offered.
+			err = d.removeWithoutSuccessor(code)
 		} else {
-			d.redirectReferences(code, use)
-			d.answer.Successor = use
-			d.command = adminapi.NewPolicyCommand(adminapi.CommandTemplateReplace, code, use)
+			err = d.replaceTemplate(code, use)
 		}
-		if err != nil {
-			return err
-		}
-		if err := d.removeTemplate(code); err != nil || d.err != nil {
+		if err != nil || d.err != nil {
 			return err
 		}
 		warnings = s.formerCodeWarnings(words, t, use)
 		lacksSuccessor := req.Use == adminapi.UseSuccessor && use == "" && c.isWithdrawn(c.former)
 		return s.checkUnsent(ctx, d, t, lacksSuccessor)
 	})
+	if err != nil {
+		return none, withOffer(err, offer)
+	}
+	if req.DryRun {
+		out.Offer = offer
+	}
 	out.Warnings = append(out.Warnings, warnings...)
-	return withoutWarning(ctx, out, templateRemoved(code)), err
+	return withoutWarning(ctx, out, templateRemoved(code)), nil
+}
+
+// askAboutSuccessor fetches the catalogs again if they lack the successor, whose approval may be
+// only minutes old.
+func (s *Service) askAboutSuccessor(ctx context.Context, code string, req adminapi.TemplateRemoval) error {
+	c := s.newSuccession(policytext.Parse(s.Store.Policy().Doc), code)
+	isSearch := req.Use == adminapi.UseSuccessor || req.Use == adminapi.FindSuccessor
+	switch {
+	case c.former == nil, req.Use == "":
+	case !isSearch:
+		return s.askAboutTemplates(ctx, adminapi.TemplateChoices{{Template: req.Use}})
+	case req.DryRun && len(c.candidates()) == 0:
+		ctx, cancel := context.WithTimeout(ctx, searchWithin)
+		defer cancel()
+		_ = s.RefreshCatalogs(ctx) // A removal must work without the provider.
+	}
+	return nil
+}
+
+// withOffer adds a possible successor to the refusal of a removal.
+func withOffer(err error, offer string) error {
+	refusal, isRefusal := errors.AsType[*adminapi.Refusal](err)
+	if !isRefusal || offer == "" {
+		return err
+	}
+	body, hasCause := refusal.Body.(adminapi.EditRefusal)
+	if !hasCause {
+		return err
+	}
+	body.Offer = offer
+	return refuseWith(refusal.Status, body)
 }
 
 // formerCodeWarnings names the pauses that will hold the successor's messages. Without a successor,
@@ -85,8 +129,8 @@ func settingsNaming(a *configs.Account, code string) (paths []policytext.Path) {
 	return paths
 }
 
-// dropReferences removes the former codes of a template. It refuses if an account's setting names the template.
-func (d *draft) dropReferences(code string) error {
+// removeWithoutSuccessor removes a template and its former codes. It refuses if an account's setting names the template.
+func (d *draft) removeWithoutSuccessor(code string) error {
 	for i := range d.old.Accounts {
 		a := &d.old.Accounts[i]
 		if paths := settingsNaming(a, code); len(paths) > 0 {
@@ -96,6 +140,20 @@ func (d *draft) dropReferences(code string) error {
 	for _, former := range d.old.FormerCodes(code) {
 		d.keep(policytext.RemoveEntry(d.text, policytext.Path{"former_templates"}, former))
 	}
+	return d.removeTemplate(code)
+}
+
+// replaceTemplate retires a code in favour of its successor.
+func (d *draft) replaceTemplate(code, use string) error {
+	d.command = adminapi.NewPolicyCommand(adminapi.CommandTemplateReplace, code, use)
+	d.answer.Successor = use
+	d.redirectReferences(code, use)
+	if templateIn(d.old, use) != nil {
+		return d.removeTemplate(code)
+	}
+	d.renameTemplate(code, use)
+	d.answer.KeepsSettings = true
+	d.noteHidden(adminapi.TemplateChoices{{Template: use}}) // Between equal wordings, the lower code wins.
 	return nil
 }
 
@@ -107,12 +165,42 @@ func (d *draft) redirectReferences(code, use string) {
 			d.keep(policytext.Set(d.text, append(policytext.Path{"accounts", a.SystemID}, path...), use))
 		}
 	}
-	for _, former := range d.old.FormerCodes(code) {
-		d.keep(policytext.Set(d.text, policytext.Path{"former_templates", former, "use"}, use))
-	}
 	d.keep(policytext.Append(d.text, policytext.Path{"former_templates"}, fmt.Sprintf("{code: %s, use: %s}", code, use)))
+	for _, former := range d.old.FormerCodes(code) {
+		if former == use { // This reverses a replacement.
+			d.keep(policytext.RemoveEntry(d.text, policytext.Path{"former_templates"}, former))
+		} else {
+			d.keep(policytext.Set(d.text, policytext.Path{"former_templates", former, "use"}, use))
+		}
+	}
 }
 
+// renameTemplate gives a template another code: in its entry, its caps, and the lists of accounts and routes.
+func (d *draft) renameTemplate(code, use string) {
+	renameIn := func(list []string, path ...string) {
+		if at := slices.Index(list, code); at >= 0 {
+			list = slices.Clone(list)
+			list[at] = use
+			d.keep(policytext.Set(d.text, path, "["+strings.Join(list, ", ")+"]"))
+		}
+	}
+	for i := range d.old.Accounts {
+		a := &d.old.Accounts[i]
+		renameIn(a.Templates, "accounts", a.SystemID, "templates")
+	}
+	for i := range d.old.Routes {
+		r := &d.old.Routes[i]
+		renameIn(r.Templates, "routes", r.Name, "templates")
+	}
+	for _, c := range d.old.Caps {
+		if c.Template == code {
+			d.keep(policytext.Set(d.text, policytext.Path{"caps", c.Name, "template"}, use))
+		}
+	}
+	d.keep(policytext.Set(d.text, policytext.Path{"templates", code, "code"}, use))
+}
+
+// removeTemplate removes a template's entry and its caps, and takes it out of the lists of accounts and routes.
 func (d *draft) removeTemplate(code string) error {
 	for i := range d.old.Accounts {
 		a := &d.old.Accounts[i]

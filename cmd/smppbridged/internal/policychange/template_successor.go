@@ -5,10 +5,11 @@ import (
 	"errors"
 	"net/http"
 	"slices"
+	"strconv"
 	"strings"
 
 	"smppbridge/bridge/catalog"
-	"smppbridge/bridge/counterpart"
+	"smppbridge/bridge/provider"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/templatecheck"
 	"smppbridge/configs"
@@ -21,25 +22,44 @@ const formerTemplatesVersion = 11
 // errFormerTemplate marks a policy file that checkFormerTemplates has refused.
 var errFormerTemplate = errors.New("former_templates")
 
-// A succession decides which template may replace another one.
+// A succession decides which template may replace another one. A successor that the policy lacks
+// takes over the former template's entry. One that the policy has keeps its own.
 type succession struct {
-	service  *Service
-	doc      *configs.Policy
-	catalogs []catalog.Status
-	former   *configs.Template
-	accounts []string // may use the former template
+	service   *Service
+	doc       *configs.Policy
+	catalogs  []catalog.Status
+	withdrawn []string
+	former    *configs.Template // nil if the policy lacks it
 }
 
-// choose returns the code that TemplateRemoval.Use asks for, or "" for no replacement.
-func (c *succession) choose(use string) (string, error) {
+func (s *Service) newSuccession(doc *configs.Policy, code string) *succession {
+	catalogs := s.Bridge.Catalogs()
+	return &succession{service: s, doc: doc, catalogs: catalogs, withdrawn: WithdrawnTemplates(doc, catalogs), former: templateIn(doc, code)}
+}
+
+func (c *succession) isWithdrawn(t *configs.Template) bool {
+	return slices.Contains(c.withdrawn, t.Code)
+}
+
+// choose returns the code that a request asks for, or "" for no replacement.
+func (c *succession) choose(req adminapi.TemplateRemoval) (string, error) {
 	switch {
-	case use == "":
+	case req.Use == "", req.Use == adminapi.UseSuccessor && !c.isWithdrawn(c.former):
 		return "", nil
-	case use != adminapi.UseSuccessor:
-		return use, c.check(use)
-	case !c.isWithdrawn(c.former):
-		return "", nil
+	case req.Use == adminapi.UseSuccessor:
+		return c.find()
+	case req.Use == adminapi.FindSuccessor && req.DryRun:
+		if len(c.candidates()) == 0 {
+			return "", Refuse(http.StatusConflict, "", "successor_none", c.former.Code, c.former.Approved())
+		}
+		return c.find()
 	}
+	return req.Use, c.check(req.Use)
+}
+
+// find returns the first candidate that fits, or else the fault of the first one. Without a
+// candidate, it returns neither.
+func (c *succession) find() (string, error) {
 	var refusal error
 	for _, code := range c.candidates() {
 		err := c.check(code)
@@ -51,27 +71,29 @@ func (c *succession) choose(use string) (string, error) {
 	return "", refusal
 }
 
-// candidates returns the approved templates with the former one's wording. Those with its variable
-// names come first, and among them those of the policy.
+// candidates returns the other approved templates with the former one's wording. Those with its
+// variable names come first, and among them those of the policy. A code that was replaced is no
+// candidate, because the provider can list it as approved and still reject it.
 func (c *succession) candidates() []string {
 	var equal, renamed []string
 	add := func(code, text string) {
-		if text == c.former.Approved() {
+		isRetired := code == c.former.Code || c.doc.CurrentTemplate(code) != code
+		switch {
+		case isRetired:
+		case c.hasFormerText(text):
 			equal = append(equal, code)
-		} else {
+		case templatecheck.SameWording(text, c.former.Approved()):
 			renamed = append(renamed, code)
 		}
 	}
-	hasWording := func(text string) bool { return templatecheck.SameWording(text, c.former.Approved()) }
 	for i := range c.doc.Templates {
-		t := &c.doc.Templates[i]
-		if hasWording(t.Approved()) && !c.isWithdrawn(t) {
+		if t := &c.doc.Templates[i]; !c.isWithdrawn(t) {
 			add(t.Code, t.Approved())
 		}
 	}
 	for _, account := range c.catalogs {
 		for _, t := range account.Templates {
-			if account.Kind == "" && t.State.Passed() && hasWording(t.Text) {
+			if account.Kind == "" && t.State.Passed() {
 				add(t.Code, t.Text)
 			}
 		}
@@ -79,83 +101,137 @@ func (c *succession) candidates() []string {
 	return append(equal, renamed...)
 }
 
+func (c *succession) hasFormerText(text string) bool {
+	return strings.TrimSpace(text) == strings.TrimSpace(c.former.Approved())
+}
+
 // check returns the reason why a template cannot be the successor.
 func (c *succession) check(code string) error {
-	refuse := func(cause string, args ...string) error {
-		return Refuse(http.StatusConflict, "use", cause, append([]string{shorten(code)}, args...)...)
-	}
-	next := templateIn(c.doc, code)
-	listed, _ := c.service.approval(code)
-	variables := configs.VariableNames(c.former.Approved())
-	getsNoValue := func(name string) bool { return !slices.Contains(variables, name) }
 	switch {
-	case next == c.former:
+	case code == c.former.Code:
 		return Refuse(http.StatusBadRequest, "use", "successor_same")
 	case c.service.Store.ClusterVersion() < formerTemplatesVersion:
-		return refuse("successor_version", c.former.Code)
-	case slices.ContainsFunc(configs.VariableNames(listed.Text), getsNoValue):
-		return refuse("successor_variables", c.former.Code, c.former.Approved())
-	case next == nil:
-		return refuse("successor_missing", c.former.Code)
-	case c.isWithdrawn(next):
-		return refuse("successor_unapproved")
+		return refuseSuccessor(code, "successor_version", c.former.Code)
 	}
-	if err := checkAlike(c.doc, c.former, next); err != nil {
-		return err
+	if next := templateIn(c.doc, code); next != nil {
+		return c.checkEntry(next)
 	}
-	allowed, _ := adminapi.TemplateOf(c.doc, code)
-	var lacking []string
-	for i := range c.doc.Accounts {
-		a := &c.doc.Accounts[i]
-		switch {
-		case !slices.Contains(c.accounts, a.SystemID):
-		case !slices.Contains(allowed.Accounts, a.SystemID):
-			lacking = append(lacking, a.SystemID)
-		case c.losesRoutes(a, next):
-			return refuse("successor_route", a.SystemID)
+	return c.checkTakeover(code)
+}
+
+func refuseSuccessor(code, cause string, args ...string) error {
+	return Refuse(http.StatusConflict, "use", cause, append([]string{shorten(code)}, args...)...)
+}
+
+// checkTakeover checks a successor that the policy lacks. The entry stays, so only the provider's
+// facts can differ.
+func (c *succession) checkTakeover(code string) error {
+	listed, cloudAccounts := c.service.approval(code)
+	current := c.doc.CurrentTemplate(code)
+	differsInVariables := !c.hasFormerText(listed.Text) && templatecheck.SameWording(listed.Text, c.former.Approved())
+	switch {
+	case current != code && current != c.former.Code:
+		return refuseSuccessor(code, "former_template", current)
+	case listed.State == "":
+		return refuseSuccessor(code, "successor_missing", c.former.Code)
+	case !listed.State.Passed():
+		return refuseSuccessor(code, "successor_unapproved")
+	case listed.Text == "":
+		return refuseSuccessor(code, "template_text")
+	case differsInVariables, !hasVariablesOf(c.former.Text, listed.Text):
+		return refuseSuccessor(code, "successor_variables", c.former.Code, c.former.Approved())
+	case !c.hasFormerText(listed.Text):
+		return refuseSuccessor(code, "successor_wording", c.former.Code, strconv.Quote(listed.Text))
+	case !c.fitsType(&listed):
+		return refuseSuccessor(code, "successor_type", c.former.Code, listed.Type, c.former.Class)
+	}
+	// Other kinds of routes do not send the code, so the change does not affect them.
+	carriesFormer := func(r *configs.Route) bool { return r.Kind == configs.KindDysmsapi && offers(c.doc, r, c.former) }
+	carriesNext := func(r *configs.Route) bool { return carriesFormer(r) && slices.Contains(cloudAccounts, r.Account) }
+	for _, a := range c.accounts() {
+		if c.hasRoute(a, carriesFormer) && !c.hasRoute(a, carriesNext) {
+			return refuseSuccessor(code, "successor_cloud_account", c.former.Code, a.SystemID, strings.Join(cloudAccounts, ", "))
 		}
-	}
-	if len(lacking) > 0 {
-		return refuse("successor_accounts", c.former.Code, strings.Join(lacking, ", "))
 	}
 	return nil
 }
 
-// isWithdrawn reports whether the provider has deleted a template, or lists it without an approval.
-func (c *succession) isWithdrawn(t *configs.Template) bool {
-	if listed, _ := c.service.approval(t.Code); listed.State != "" {
-		return !listed.State.Passed()
+// fitsType reports whether the former entry's class and destinations suit the provider's type of
+// a template. A promotional one needs opt-outs and sending hours, and an international one reaches
+// no mainland number.
+func (c *succession) fitsType(listed *provider.CatalogTemplate) bool {
+	onlyAbroad := numbersOf(c.doc, c.former) == configs.NumbersInternational
+	switch listed.Type {
+	case configs.ClassPromotion:
+		return c.doc.IsPromotion(c.former)
+	case configs.ClassInternational:
+		return onlyAbroad
+	case configs.ClassOTP, configs.ClassNotice:
+		return !onlyAbroad
 	}
-	return slices.ContainsFunc(c.doc.Routes, func(r configs.Route) bool { return c.offers(&r, t) && c.lacks(&r, t) })
+	return true
 }
 
-// losesRoutes reports whether an account has a route for the former template, but none that can send next.
-func (c *succession) losesRoutes(a *configs.Account, next *configs.Template) bool {
-	hadRoute := false
-	for i := range c.doc.Routes {
-		r := &c.doc.Routes[i]
-		if !r.Serves(a) {
-			continue
-		}
-		if c.offers(r, next) && !c.lacks(r, next) {
-			return false
-		}
-		hadRoute = hadRoute || c.offers(r, c.former)
+// checkEntry checks a successor that the policy already has.
+func (c *succession) checkEntry(next *configs.Template) error {
+	listed, _ := c.service.approval(next.Code)
+	switch {
+	case !hasVariablesOf(c.former.Approved(), listed.Text):
+		return refuseSuccessor(next.Code, "successor_variables", c.former.Code, c.former.Approved())
+	case c.isWithdrawn(next):
+		return refuseSuccessor(next.Code, "successor_unapproved")
 	}
-	return hadRoute
+	if err := checkAlike(c.doc, c.former, next); err != nil {
+		return adminapi.WithStatus(http.StatusConflict, textfile.Errorf(
+			"%w; or, if nothing uses %s yet, remove it and repeat this step, so that it takes over the entry of %s (for other words, first set approved_text there)",
+			err, next.Code, c.former.Code))
+	}
+	carriesFormer := func(r *configs.Route) bool { return offers(c.doc, r, c.former) }
+	carriesNext := func(r *configs.Route) bool { return offers(c.doc, r, next) && !lacks(c.catalogs, r, next) }
+	var lacking []string
+	for _, a := range c.accounts() {
+		switch {
+		case !mayUse(a, next.Code):
+			lacking = append(lacking, a.SystemID)
+		case c.hasRoute(a, carriesFormer) && !c.hasRoute(a, carriesNext):
+			return refuseSuccessor(next.Code, "successor_route", a.SystemID)
+		}
+	}
+	if len(lacking) > 0 {
+		return refuseSuccessor(next.Code, "successor_accounts", c.former.Code, strings.Join(lacking, ", "))
+	}
+	return nil
 }
 
-// offers reports whether the policy allows a template on a route.
-func (c *succession) offers(r *configs.Route, t *configs.Template) bool {
-	isListed := len(r.Templates) == 0 || slices.Contains(r.Templates, t.Code)
-	return isListed && counterpart.Usable(c.doc, r.Kind, t)
+// accounts returns the accounts that may use the former template.
+func (c *succession) accounts() (list []*configs.Account) {
+	for i := range c.doc.Accounts {
+		if a := &c.doc.Accounts[i]; mayUse(a, c.former.Code) {
+			list = append(list, a)
+		}
+	}
+	return list
 }
 
-// lacks reports whether a route's provider account cannot send a template.
-func (c *succession) lacks(r *configs.Route, t *configs.Template) bool {
-	return r.HasCatalog() && slices.ContainsFunc(c.catalogs, func(account catalog.Status) bool {
-		return account.Account == r.Account && account.Lacking.Templates[t.Code] != ""
-	})
+func mayUse(a *configs.Account, code string) bool {
+	return len(a.Templates) == 0 || slices.Contains(a.Templates, code)
+}
+
+// hasRoute reports whether one of an account's routes meets a condition.
+func (c *succession) hasRoute(a *configs.Account, meets func(*configs.Route) bool) bool {
+	return slices.ContainsFunc(c.doc.Routes, func(r configs.Route) bool { return r.Serves(a) && meets(&r) })
+}
+
+// hasVariablesOf reports whether a text has each variable of another one.
+func hasVariablesOf(text, other string) bool {
+	names := configs.VariableNames(text)
+	isMissing := func(name string) bool { return !slices.Contains(names, name) }
+	return !slices.ContainsFunc(configs.VariableNames(other), isMissing)
+}
+
+// numbersOf returns the destinations that a template allows.
+func numbersOf(doc *configs.Policy, t *configs.Template) string {
+	return cmp.Or(t.Numbers, doc.Classes[t.Class].Numbers, configs.NumbersMainland)
 }
 
 // checkFormerTemplates applies checkAlike to the new and changed entries of any policy change.
@@ -174,9 +250,6 @@ func checkFormerTemplates(old, next *configs.Policy) error {
 
 // checkAlike refuses a replacement that would change the words or the rules of queued messages.
 func checkAlike(doc *configs.Policy, former, next *configs.Template) error {
-	numbers := func(t *configs.Template) string {
-		return cmp.Or(t.Numbers, doc.Classes[t.Class].Numbers, configs.NumbersMainland)
-	}
 	var setting string
 	switch {
 	case former.Text != next.Text:
@@ -185,7 +258,7 @@ func checkAlike(doc *configs.Policy, former, next *configs.Template) error {
 		setting = "approved_text"
 	case former.Class != next.Class:
 		setting = "class"
-	case numbers(former) != numbers(next):
+	case numbersOf(doc, former) != numbersOf(doc, next):
 		setting = "numbers"
 	default:
 		return nil

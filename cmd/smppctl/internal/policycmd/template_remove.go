@@ -17,10 +17,11 @@ func NewTemplateRemove() *cobra.Command {
 	var use string
 	cmd := &cobra.Command{
 		Use:   "remove CODE",
-		Short: "Remove a template, or replace a withdrawn one",
+		Short: "Remove or replace a template",
 		Long: `Remove a template from the active policy, after a preview and confirmation.
-If the provider has withdrawn it, an approved template with the same text takes over its queued messages and its callers.
-The command refuses while an unsent message would be lost. "smppctl policy rollback" undoes the change.`,
+With --use, an approved template with the same text takes over its queued messages and its callers.
+The preview names such a template, and selects it if the provider lists the old one as withdrawn.
+The command refuses while an unsent message would be lost.`,
 		Example: "  smppctl template remove SMS_480010001\n  smppctl template remove SMS_480010001 --use SMS_480010004",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -50,7 +51,7 @@ func (f *EditFlags) removeTemplate(cmd *cobra.Command, code, use string) error {
 	if err := f.printTemplateUse(cmd, code); err != nil {
 		return err
 	}
-	printRemovalEffects(cmd, code, plan.Successor)
+	printRemovalEffects(cmd, code, plan)
 	if f.DryRun {
 		return f.Report(cmd, plan)
 	}
@@ -101,15 +102,28 @@ func (f *EditFlags) printTemplateUse(cmd *cobra.Command, code string) error {
 	return nil
 }
 
-func printRemovalEffects(cmd *cobra.Command, code, successor string) {
-	if successor != "" {
-		cmd.PrintErrln(cli.Translate(cmd, "successor.effect", code, successor))
-		cmd.PrintErrln(cli.Translate(cmd, "successor.settings"))
+func printRemovalEffects(cmd *cobra.Command, code string, plan adminapi.PolicyEdit) {
+	say := func(key string, args ...any) { cmd.PrintErrln(cli.Translate(cmd, key, args...)) }
+	if plan.Successor == "" {
+		say("template.remove.hint")
+		say("template.remove.callers", code)
+		say("template.remove.settings")
+		if plan.Offer != "" {
+			say("successor.offer", plan.Offer)
+		}
 		return
 	}
-	cmd.PrintErrln(cli.Translate(cmd, "template.remove.hint"))
-	cmd.PrintErrln(cli.Translate(cmd, "template.remove.callers", code))
-	cmd.PrintErrln(cli.Translate(cmd, "template.remove.settings"))
+	say("successor.effect", code, plan.Successor)
+	if plan.KeepsSettings {
+		say("successor.keeps", code, plan.Successor)
+	} else {
+		say("successor.settings")
+		say("successor.has_entry", code, plan.Successor)
+	}
+	for _, h := range plan.Hidden {
+		say("edit.warning", cli.WordsOf(cmd).HiddenWarning(h))
+	}
+	say("successor.reverse", code, plan.Successor)
 }
 
 func confirmTemplateRemoval(cmd *cobra.Command, code string, plan adminapi.PolicyEdit) error {
