@@ -16,7 +16,7 @@ const idleHeapBudget = 9 << 20
 
 func TestIdleHeapStaysWithinItsBudget(t *testing.T) {
 	daemontest.SkipIfShort(t)
-	t.Parallel()
+	t.Setenv("GOMAXPROCS", "2") // The heap grows with the number of processors, by 1 MiB for 64.
 	d := daemontest.RunDev(t, "--api", "127.0.0.1:0")
 	// The smallest reading counts, because pools and background work of the start hold memory for a while.
 	live := liveHeap(t, d)
