@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"maps"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -72,10 +71,10 @@ type hit struct {
 	score                float64
 }
 
-// search returns the best sections that have all words of the query. It reads all languages, so a
+// search returns the best sections that have all keywords of the query. It reads all languages, so a
 // reader of the Chinese pages also finds an English term.
 func search(query, language string) (hits []hit) {
-	words := splitWords(query)
+	words := keywords(query)
 	if len(words) == 0 {
 		return nil
 	}
@@ -92,29 +91,10 @@ func search(query, language string) (hits []hit) {
 		}
 	}
 	slices.SortStableFunc(hits, func(a, b hit) int { return cmp.Compare(b.score, a.score) })
-	if !isAboutUpgrading(words) {
-		hits = withUpgradeNotesLast(hits)
-	}
+	groups := pageGroups(words)
+	groupOf := func(h hit) int { return groups[path.Base(h.Page)] }
+	slices.SortStableFunc(hits, func(a, b hit) int { return cmp.Compare(groupOf(a), groupOf(b)) })
 	return hits[:min(len(hits), maxHits)]
-}
-
-// upgradeTerm matches the terms of an upgrade or a rollback, and the number of a release.
-var upgradeTerm = regexp.MustCompile(`upgrad|downgrad|roll(ing|ed)? ?back|go back|way back|release|(cluster |hold_)version|(^| )0\.\d+\.\d|升级|降级|回退|回滚|版本`)
-
-func isAboutUpgrading(words []string) bool { return upgradeTerm.MatchString(strings.Join(words, " ")) }
-
-// withUpgradeNotesLast moves the upgrade pages to the end. They mention most topics, but explain none.
-func withUpgradeNotesLast(hits []hit) []hit {
-	var topics, notes []hit
-	for _, h := range hits {
-		switch path.Base(h.Page) {
-		case "upgrade.md", "first-release.md":
-			notes = append(notes, h)
-		default:
-			topics = append(topics, h)
-		}
-	}
-	return append(topics, notes...)
 }
 
 func isChinese(r rune) bool { return unicode.Is(unicode.Han, r) }

@@ -109,7 +109,8 @@ func TestSymptomsFindTheirPages(t *testing.T) {
 			"delayed codes": "support", "refused bind": "runbook", "cannot connect": "support", "disconnects": "support",
 			"garbled text": "smpp", "question marks": "support", "truncated long message": "support", "throttling": "daily",
 			"rotate AccessKey": "providers", "AccessKey rotation": "providers", "rotating passwords": "daily", "restoring a backup": "recovery",
-			"disk full": "runbook", "node does not start": "support",
+			"disk full": "runbook", "node does not start": "support", "SMS didn't arrive": "support", "can't connect": "support",
+			"how do I rotate the AccessKey?": "providers", "forgot password": "access", "messages stuck": "support",
 		},
 		"zh": {
 			"收不到短信": "support", "短信没收到": "support", "没有回执": "support", "收不到回执": "support",
@@ -117,7 +118,8 @@ func TestSymptomsFindTheirPages(t *testing.T) {
 			"验证码太慢": "support", "绑定失败": "support", "连不上": "support", "掉线": "support",
 			"乱码": "smpp", "问号": "support", "长短信被截断": "support", "限流": "daily",
 			"更换AccessKey": "providers", "轮换AccessKey": "providers", "更换密码": "daily", "从备份恢复": "recovery",
-			"磁盘满了": "support", "无法启动": "support",
+			"磁盘满了": "support", "无法启动": "support", "短信发不出去": "support", "收到两条": "support",
+			"怎么备份": "daily", "重置密码": "access",
 		},
 	} {
 		for query, want := range queries {
@@ -141,9 +143,15 @@ func TestUpgradeNotesComeLastUnlessAskedFor(t *testing.T) {
 			t.Errorf("search for %q: %s comes before the page of a topic", query, hits[first].Page)
 		}
 	}
-	for _, query := range []string{"upgrading", "downgrade", "rollback", "roll back", "hold_version", "cluster version", "0.12.0", "升级", "回退", "集群版本"} {
-		if got := firstPages(query, "zh"); !slices.ContainsFunc(got, isNote) {
-			t.Errorf("search for %q: the first hits are in %v, want an upgrade page", query, got)
+	for query, want := range map[string]string{
+		"upgrading": "upgrade", "How to upgrade?": "upgrade", "downgrade": "upgrade", "rollback": "upgrade", "roll back": "upgrade",
+		"hold_version": "upgrade", "cluster version": "upgrade", "0.12.0": "upgrade", "upgrade from 0.10.0": "first-release",
+		"如何升级": "upgrade", "回退": "upgrade", "回滚": "upgrade", "降级": "upgrade", "集群版本": "upgrade",
+		"policy rollback": "policy", "策略版本": "daily",
+	} {
+		got := firstPages(query, "zh")
+		if slices.Index(got, want) != 0 {
+			t.Errorf("search for %q: the first hits are in %v, want %s first", query, got, want)
 		}
 	}
 }
@@ -155,5 +163,12 @@ func TestOtherFormCountsOnlyAsAWholeWord(t *testing.T) {
 		if _, got := e.match([]string{"rotating"}); got != want {
 			t.Errorf("%q matches rotating = %v, want %v", text, got, want)
 		}
+	}
+}
+
+func TestQuestionWordAloneIsAKeyword(t *testing.T) {
+	t.Parallel()
+	if got := keywords("为什么"); !slices.Equal(got, []string{"为什么"}) {
+		t.Errorf("keywords = %q, want the query itself", got)
 	}
 }
