@@ -28,12 +28,25 @@ note_cpu() {
 	echo $((1000000 * ($(node_ticks) - $2) / $(getconf CLK_TCK) / $3)) >>"$work/$build-$1.node_us"
 }
 
-# footprint_under_load SCENARIO FLAG... reads the memory as the last receipt arrives, before the node is idle.
-# It has no warm-up, because the password check of the first bind belongs to a node's memory.
+# sample_memory records the node's resident memory twice a second, until it is killed or the node ends.
+sample_memory() {
+	: >"$work/load.resident_mb"
+	while megabytes VmRSS >>"$work/load.resident_mb" 2>/dev/null; do sleep 0.5; done
+}
+
+# footprint_under_load SCENARIO FLAG... takes the median memory during the load, because a node releases memory
+# as soon as it is idle. It has no warm-up, because the password check of the first bind belongs to a node's memory.
 footprint_under_load() {
+	local sampler
+	local most_stolen=100 # A repeated run would need a new node and a new sampler.
 	start_node
-	anew=yes load "$build-$1" "${@:2}"
-	note_footprint "$1"
+	sample_memory &
+	sampler=$!
+	load "$build-$1" "${@:2}"
+	kill "$sampler"
+	wait "$sampler" 2>/dev/null || true
+	median load resident_mb >>"$work/$build-$1.resident_mb"
+	megabytes VmHWM >>"$work/$build-$1.peak_mb"
 	note_cpu "$1" "$ticks_before" "$(sum_of received <"$work/run.json")"
 	stop_server
 }
