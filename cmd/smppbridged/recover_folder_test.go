@@ -63,7 +63,7 @@ func stagedPath(s *nodetest.System, names ...string) string {
 // wantRestored starts the node, and checks the phones in its journal after the restore.
 func wantRestored(s *nodetest.System, phones string) {
 	s.T.Helper()
-	nodetest.Want(s.T, "the journal is staged", exists(stagedPath(s, inventoryName)), true)
+	nodetest.Want(s.T, "the journal is staged", exists(stagedPath(s, backupdir.InventoryName)), true)
 	s.Start()
 	s.Eventually("the deletion of the staged journal", func() bool { return !exists(stagedPath(s)) })
 	nodetest.Want(s.T, "phones in the journal", s.JournalColumn("phone"), phones)
@@ -204,7 +204,7 @@ func TestFaultsOfAFolder(t *testing.T) {
 			{"newest has only zeros", []change{write(newest, 1<<16)}, exitData, "uses the older " + older, false},
 			{"the only one is damaged", []change{remove(older), resize(newest, 9000)}, exitData, "no older snapshot", false},
 			{"no journal", []change{remove(backupdir.JournalName)}, 0, "cannot be read whole", false},
-			{"no inventory", []change{remove("journal/" + inventoryName)}, 0, "cannot be read whole", false},
+			{"no inventory", []change{remove("journal/" + backupdir.InventoryName)}, 0, "cannot be read whole", false},
 			{"unreadable day", []change{remove(day), unreadableDay}, 0, "a day of the journal is not restored", true},
 			{"no room for a sparse day", []change{resize(day, 1<<43)}, 0, "the journal's restore needs 16777473 MiB", false},
 		} {

@@ -13,6 +13,7 @@ import (
 
 	"smppbridge/cluster"
 	"smppbridge/cluster/raftlog"
+	"smppbridge/cmd/internal/backupdir"
 	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/store"
 )
@@ -36,7 +37,7 @@ func (r *recoverer) planJournal(lineage store.Lineage) (foreign bool, err error)
 		return false, nil
 	}
 	dir := r.path(node.JournalName)
-	days, err := journalDays(dir)
+	days, err := backupdir.Days(dir)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return false, err
 	}
@@ -44,13 +45,14 @@ func (r *recoverer) planJournal(lineage store.Lineage) (foreign bool, err error)
 	if err != nil {
 		return false, err
 	}
-	if foreign && len(days) > 0 && !r.replace {
+	hasForeignDays := foreign && len(days) > 0
+	if hasForeignDays && !r.replace {
 		return false, usageError{fmt.Errorf("%s does not belong to the backup's cluster: add --replace to move it aside", dir)}
 	}
 	if files := r.source.journal; len(files) > 0 {
 		fmt.Fprintf(r.out, "journal     %s; days within journal.retention: %d\n", r.source.journalDir(), len(files)-1)
 	}
-	if foreign && len(days) > 0 {
+	if hasForeignDays {
 		fmt.Fprintf(r.out, "            replaces %s, which does not belong to the backup's cluster\n", dir)
 	}
 	for _, err := range r.source.journalErrs {
@@ -170,11 +172,11 @@ func (r *recoverer) copyJournal(staged string) error {
 			r.log.Warn("a day of the journal is not restored; "+journalAdvice, "err", errors.Join(err, os.RemoveAll(to)))
 		}
 	}
-	part := filepath.Join(staged, inventoryName+".new")
+	part := filepath.Join(staged, backupdir.InventoryName+".new")
 	if err := copyFile(part, inventory, true); err != nil {
 		return err
 	}
-	if err := os.Rename(part, filepath.Join(staged, inventoryName)); err != nil {
+	if err := os.Rename(part, filepath.Join(staged, backupdir.InventoryName)); err != nil {
 		return err
 	}
 	return errors.Join(store.SyncDir(staged), store.SyncDir(filepath.Dir(staged)))

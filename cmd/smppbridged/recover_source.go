@@ -14,9 +14,6 @@ import (
 	"smppbridge/store/journal"
 )
 
-// inventoryName is the file that lists the days and checksums of a journal's backup.
-const inventoryName = "inventory.json"
-
 // A backupSource holds the open files of the backup that --backup names. Root opens them before
 // keepDataOwner changes its user, because an NFS server with root_squash lets no other user read
 // root's backups.
@@ -73,42 +70,29 @@ func (b *backupSource) journalDir() string { return filepath.Join(b.dir, backupd
 
 // openJournal opens the days from "first" on. Without the inventory, no day can be restored.
 func (b *backupSource) openJournal(first journal.Day) {
-	days, err := journalDays(b.journalDir())
+	days, err := backupdir.Days(b.journalDir())
 	if err != nil {
 		b.journalErrs = append(b.journalErrs, err)
 		return
 	}
-	if !b.openJournalFile(inventoryName) {
+	if !b.openJournalFile(filepath.Join(b.journalDir(), backupdir.InventoryName)) {
 		return
 	}
 	for _, day := range days {
 		if day >= first {
-			b.openJournalFile(day.String() + ".db")
+			b.openJournalFile(backupdir.DayPath(b.journalDir(), day))
 		}
 	}
 }
 
-func (b *backupSource) openJournalFile(name string) (opened bool) {
-	f, err := os.Open(filepath.Join(b.journalDir(), name))
+func (b *backupSource) openJournalFile(path string) (opened bool) {
+	f, err := os.Open(path)
 	if err != nil {
 		b.journalErrs = append(b.journalErrs, err)
 		return false
 	}
 	b.journal = append(b.journal, f)
 	return true
-}
-
-// journalDays lists the days that have a file in a journal or in its backup.
-func journalDays(dir string) ([]journal.Day, error) {
-	entries, err := os.ReadDir(dir)
-	var days []journal.Day
-	for _, entry := range entries {
-		name, isDB := strings.CutSuffix(entry.Name(), ".db")
-		if day, err := journal.ParseDay(name); isDB && err == nil {
-			days = append(days, day)
-		}
-	}
-	return days, err
 }
 
 // close ignores errors, because the files were only read.

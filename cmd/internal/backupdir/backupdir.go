@@ -12,10 +12,14 @@ import (
 	"cmp"
 	"fmt"
 	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
+
+	"smppbridge/store/journal"
 )
 
 // These are the names of the entries beside the snapshots.
@@ -24,7 +28,13 @@ const (
 	JournalName = "journal"
 )
 
-const dateLayout = "2006-01-02-150405"
+// InventoryName is the file in [JournalName] that lists the days and their checksums.
+const InventoryName = "inventory.json"
+
+const (
+	dateLayout = "2006-01-02-150405"
+	daySuffix  = ".db"
+)
 
 var snapshotName = regexp.MustCompile(`^state-(\d{4}-\d\d-\d\d-\d{6})\.([a-z0-9]{1,8})\.(0|[1-9]\d*)-(0|[1-9]\d*)$`)
 
@@ -94,3 +104,20 @@ func ClusterIDs(snapshots []Snapshot) []string {
 	slices.Sort(ids)
 	return slices.Compact(ids)
 }
+
+// Days returns the days that have a file in a journal or in its copy, oldest first.
+func Days(dir string) ([]journal.Day, error) {
+	entries, err := os.ReadDir(dir)
+	var days []journal.Day
+	for _, entry := range entries {
+		name, isDatabase := strings.CutSuffix(entry.Name(), daySuffix)
+		day, dayErr := journal.ParseDay(name)
+		if isDatabase && dayErr == nil {
+			days = append(days, day)
+		}
+	}
+	return days, err
+}
+
+// DayPath returns the file of a day in a journal or in its copy.
+func DayPath(dir string, day journal.Day) string { return filepath.Join(dir, day.String()+daySuffix) }

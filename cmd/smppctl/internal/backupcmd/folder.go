@@ -21,7 +21,6 @@ const (
 	keptSnapshots = 6
 	ownDiskMargin = 1 << 30 // bytes that a backup must leave free on the node's disk
 	mebibyte      = 1 << 20
-	inventoryName = "inventory.json" // in the copy of the journal
 )
 
 // lockFolder keeps other backups out of dir. It never creates dir, whose disk may not be mounted.
@@ -58,7 +57,7 @@ func (b *backup) prepareFolder() error {
 		return err
 	}
 	// The journal's backup deletes the parts of its days itself.
-	return removeParts(filepath.Join(b.dir, backupdir.JournalName), func(name string) bool { return name == inventoryName })
+	return removeParts(filepath.Join(b.dir, backupdir.JournalName), func(name string) bool { return name == backupdir.InventoryName })
 }
 
 func removeParts(dir string, isOurs func(finalName string) bool) error {
@@ -100,7 +99,7 @@ func (b *backup) ownSnapshots() ([]backupdir.Snapshot, error) {
 // whose index would overtake the folder's one day. A recovery changes the lineage too, but also the epoch.
 func (b *backup) hasJournalOfOtherLineage() bool {
 	var inventory journal.Inventory
-	text, err := os.ReadFile(filepath.Join(b.dir, backupdir.JournalName, inventoryName))
+	text, err := os.ReadFile(filepath.Join(b.dir, backupdir.JournalName, backupdir.InventoryName))
 	if err != nil || json.Unmarshal(text, &inventory) != nil {
 		return false
 	}
@@ -144,9 +143,14 @@ func (b *backup) checkOwnDisk(stateBytes int64) error {
 // was not copied after its end. The node also makes a temporary copy of one day at a time.
 func journalGrowth(journalDir, copyDir string) int64 {
 	var total, largest int64
-	copies := dayFiles(copyDir)
-	for day, file := range dayFiles(journalDir) {
-		isCopied := copies[day] != nil && copies[day].ModTime().After(day.End())
+	days, _ := backupdir.Days(journalDir) // The node may have no journal.
+	for _, day := range days {
+		file, err := os.Stat(backupdir.DayPath(journalDir, day))
+		if err != nil {
+			continue
+		}
+		saved, err := os.Stat(backupdir.DayPath(copyDir, day))
+		isCopied := err == nil && saved.ModTime().After(day.End())
 		if !isCopied {
 			total += file.Size()
 			largest = max(largest, file.Size())
@@ -156,27 +160,13 @@ func journalGrowth(journalDir, copyDir string) int64 {
 }
 
 func countExpiredDays(dir string, keptSince time.Time) (count int) {
-	for day := range dayFiles(dir) {
+	days, _ := backupdir.Days(dir) // The count is only a hint.
+	for _, day := range days {
 		if !day.End().After(keptSince) {
 			count++
 		}
 	}
 	return count
-}
-
-// dayFiles returns the days in a journal or its copy. A folder that cannot be read has none.
-func dayFiles(dir string) map[journal.Day]fs.FileInfo {
-	files := map[journal.Day]fs.FileInfo{}
-	entries, _ := os.ReadDir(dir)
-	for _, entry := range entries {
-		name, isDatabase := strings.CutSuffix(entry.Name(), ".db")
-		day, dayErr := journal.ParseDay(name)
-		info, infoErr := entry.Info()
-		if isDatabase && dayErr == nil && infoErr == nil {
-			files[day] = info
-		}
-	}
-	return files
 }
 
 // prune deletes the oldest of the earlier snapshots. A failure is only a warning, because the
