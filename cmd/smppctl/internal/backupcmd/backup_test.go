@@ -47,6 +47,31 @@ func read(t *testing.T, path string) string {
 	return string(text)
 }
 
+func TestFolderInTheDataDirIsRefused(t *testing.T) {
+	b, _ := newTestBackup(t)
+	root := b.dir
+	write(t, root+"/data/备份/file", "")
+	write(t, root+"/data-backup/file", "")
+	must(t, os.Symlink(root+"/data", root+"/link"))
+	for _, tt := range []struct {
+		dataDir, dir string
+		isRefused    bool
+	}{
+		{"data", "data", true},
+		{"data", "data/备份", true},
+		{"data", "link/备份", true},
+		{"link", "data/备份", true},
+		{"data", "data-backup", false},
+		{"data", ".", false},
+	} {
+		b.dataDir = filepath.Join(root, tt.dataDir)
+		b.dir = filepath.Join(root, tt.dir)
+		if err := b.prepareFolder(); (err != nil) != tt.isRefused {
+			t.Errorf("%+v: got %v", tt, err)
+		}
+	}
+}
+
 func TestOwnDiskKeepsOneGibibyte(t *testing.T) {
 	b, out := newTestBackup(t)
 	today := journal.DayOf(time.Now().Add(time.Hour))

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"smppbridge/cmd/internal/backupdir"
+	"smppbridge/cmd/internal/unit"
 	"smppbridge/configs/textfile"
 	"smppbridge/store/journal"
 )
@@ -43,11 +44,14 @@ func lockFolder(dir string) (unlock func(), err error) {
 
 var partName = regexp.MustCompile(`^(.+)` + regexp.QuoteMeta(partSuffix) + `\d+$`)
 
-// prepareFolder deletes the temporary files of a run that was killed.
+// prepareFolder refuses the node's own folders, and deletes the temporary files of a run that was killed.
 func (b *backup) prepareFolder() error {
 	isConfigDir := b.config != nil && isSameFile(b.dir, filepath.Dir(b.configFile))
-	if isConfigDir || isSameFile(b.dir, b.dataDir) {
+	if isConfigDir {
 		return textfile.Errorf("%s has the node's own files: choose another folder", b.dir)
+	}
+	if b.isInDataDir() {
+		return textfile.Errorf("%s has the node's own files: choose another folder", b.dataDir)
 	}
 	err := removeParts(b.dir, func(name string) bool {
 		s, isSnapshot := backupdir.ParseName(name)
@@ -58,6 +62,13 @@ func (b *backup) prepareFolder() error {
 	}
 	// The journal's backup deletes the parts of its days itself.
 	return removeParts(filepath.Join(b.dir, backupdir.JournalName), func(name string) bool { return name == backupdir.InventoryName })
+}
+
+// isInDataDir reports whether emptying the node would also delete the backup.
+func (b *backup) isInDataDir() bool {
+	relative, err := filepath.Rel(unit.Resolve(b.dataDir), unit.Resolve(b.dir))
+	isBelow := err == nil && filepath.IsLocal(relative)
+	return isBelow || isSameFile(b.dir, b.dataDir)
 }
 
 func removeParts(dir string, isOurs func(finalName string) bool) error {
