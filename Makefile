@@ -42,7 +42,7 @@ export GOFLAGS := '-gcflags=all=-dwarf=false -c=1' -ldflags=-w $(shell $(GO) env
 FASTGO = GOGC=400 $(GO)
 NODETEST = ./cmd/smppbridged/internal/nodetest
 # These packages start first, so that the other tests run while they wait.
-SLOWEST = $(NODETEST) ./cmd/smppbridged ./cluster ./cmd/smppctl ./bridge/internal/bridgetest ./cmd/internal/e2e/hostile ./store ./smpp ./bridge/aliyun \
+SLOWEST = $(NODETEST)/... ./cmd/smppbridged ./cluster ./cmd/smppctl ./bridge/internal/bridgetest ./cmd/internal/e2e/hostile ./store ./smpp ./bridge/aliyun \
 	./store/journal ./cmd/internal/e2e/manualtest ./cmd/interop ./cmd/smppload
 # Without LONG=1, these packages are not even compiled. Their tests are long, or belong to other targets.
 LONG_ONLY = $(addprefix ./cmd/internal/e2e/,backuptest hostile consoletest monitoringtest releasedtest setuptest uploadbench) \
@@ -50,7 +50,7 @@ LONG_ONLY = $(addprefix ./cmd/internal/e2e/,backuptest hostile consoletest monit
 # The pattern ./... leaves out folders named testdata.
 ALL = ./... ./cluster/testdata/faketime ./cluster/testdata/memnet
 PACKAGES = $(patsubst smppbridge/%,./%,$(shell $(GO) list -find $(ALL)))
-MESSAGE_WAY = $(NODETEST) ./bridge/internal/bridgetest ./cmd/smppbridged ./cmd/smppbridged/internal/service ./cluster/... ./bridge ./smpp ./store ./store/journal \
+MESSAGE_WAY = $(NODETEST)/... ./bridge/internal/bridgetest ./cmd/smppbridged ./cmd/smppbridged/internal/service ./cluster/... ./bridge ./smpp ./store ./store/journal \
 	$(addprefix ./bridge/,session httpapi policy accept state dispatch provider/httpcall aliyun outcome delivery webhook)
 # SQLite is generated code, and each connection has its own memory. The race detector would only slow it down.
 # To save time, the short form does not look into bbolt and the YAML parser either.
@@ -65,7 +65,7 @@ RELEASED_DAEMON = $(RELEASED:%=$(BIN)/released/%/smppbridged)
 RELEASED_PACKAGE = $(if $(RELEASED),$(BIN)/released/$(lastword $(RELEASES)).deb)
 # These tests read what releases wrote, or prove that the lists of routes and metrics describe the code.
 RELEASED_TESTS = -run '^Test(Released(Files|Admin)|Golden|Metrics$$)|OpenAPI' \
-	./store ./store/journal ./bridge/httpapi ./cmd/internal/adminapi $(NODETEST)
+	./store ./store/journal ./bridge/httpapi ./cmd/internal/adminapi $(addprefix $(NODETEST)/,admintest operationtest)
 GOTEST = $(FASTGO) test -p 4 -vet=off -ldflags=-s $(TESTFLAGS)
 GOVULNCHECK = golang.org/x/vuln/cmd/govulncheck@v1.10.0
 AXE_VERSION = 4.14.1
@@ -144,7 +144,7 @@ setup-test: build
 
 monitoring-test: build $(LIQUID)
 	$(GO) test -count=1 -v -parallel 5 -exec $(abspath cmd/internal/e2e/monitoringtest/run.sh) ./cmd/internal/e2e/monitoringtest -bin $(abspath $(BIN)) -liquid $(abspath $(LIQUID)) $(TESTFLAGS)
-	$(GOTEST) -count=1 $(NODETEST) -run TestHealthySite -promtool promtool $(TESTFLAGS)
+	$(GOTEST) -count=1 $(NODETEST)/operationtest -run TestHealthySite -promtool promtool $(TESTFLAGS)
 
 $(LIQUID):
 	npm install --prefix $(BIN)/liquid-$(LIQUID_VERSION) --no-save --ignore-scripts --no-audit --no-fund liquidjs@$(LIQUID_VERSION)
@@ -219,7 +219,7 @@ simulate: go-version
 FEW = $(if $(findstring -parallel,$(TESTFLAGS)),,-parallel 4)
 RACE_TEST = CGO_ENABLED=1 $(GOTEST) -p 3 $(FEW) $(RACE) $(if $(LONG),,-short)
 RACE_PACKAGES = $(filter-out $(EXCEPT),$(or $(PKG),$(if $(LONG),$(PACKAGES),$(MESSAGE_WAY))))
-REAL_TIME = ./cluster $(addprefix ./cmd/,smppbridged smppbridged/internal/nodetest smppctl smppload interop clustertest internal/e2e/%)
+REAL_TIME = ./cluster $(addprefix ./cmd/,smppbridged smppbridged/internal/nodetest/% smppctl smppload interop clustertest internal/e2e/%)
 ALL_THREADS = $(if $(LONG),$(filter $(REAL_TIME),$(RACE_PACKAGES)))
 ONE_THREAD = $(filter-out $(ALL_THREADS),$(RACE_PACKAGES))
 race: go-version

@@ -49,7 +49,7 @@ func TestAlarmOfAWithdrawnSignatureLeadsToItsCure(t *testing.T) {
 		b.reloadUntil(n.console()+"/templates", "#signatures", "阿里云测试")
 		h := newHospital(n)
 		h.review("sign", "阿里云测试", "AUDIT_STATE_NOT_PASS")
-		// After a rejected message, the all-clear would take minutes. Package nodetest covers that.
+		// After a rejected message, the all-clear would take minutes. The tests in nodetest cover that.
 		b.follow("main button", b.say("Check now", "刷新状态"))
 		b.see("#unapproved-signatures", "场景不明确")
 		b.inspect()

@@ -1,5 +1,7 @@
-// Package nodetest has the tests of whole nodes, and their harness. The tests of the commands in
-// package main use the harness's exported names.
+// Package nodetest is the harness for tests of whole nodes. The tests are in its subfolders, by
+// subject, so that no package comes near the time limit of "go test". They import the harness with
+// a dot. A helper belongs here only if several packages need it. The tests of the commands in
+// package main also use the harness.
 //
 // A test runs in fake time, on a network in memory, so the machine's speed decides nothing:
 //

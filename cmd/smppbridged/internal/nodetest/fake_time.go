@@ -17,29 +17,29 @@ import (
 	"smppbridge/configs"
 )
 
-// fakeStart is a Tuesday morning, far from the hours at which a quota or a class changes.
+// FakeStart is a Tuesday morning, far from the hours at which a quota or a class changes.
 // It begins a minute, so a short test lies in one window of a limit per minute.
-var fakeStart = time.Date(2026, 11, 24, 10, 0, 0, 0, configs.ChinaTime)
+var FakeStart = time.Date(2026, 11, 24, 10, 0, 0, 0, configs.ChinaTime)
 
 // A bubble is the world of a test in fake time.
 type bubble struct {
 	outer   *testing.T // the test outside the bubble
-	network *memnet.Network
-	local   *memnet.Process // owns the sockets of 127.0.0.1
+	Network *memnet.Network
+	Local   *memnet.Process // owns the sockets of 127.0.0.1
 	sockets sync.Map        // the TCP address that stands for a Unix socket, by its path
 
 	meshUsed  atomic.Bool // a node may have used yamux
 	firstDial sync.Once
 }
 
-// current is nil in real time. One variable is enough, because no other test runs beside a bubble.
-var current atomic.Pointer[bubble]
+// CurrentBubble is nil in real time. One variable is enough, because no other test runs beside a bubble.
+var CurrentBubble atomic.Pointer[bubble]
 
 // InFakeTime runs a test in a synctest bubble, on a network in memory. Neither the test nor its
 // parents may call t.Parallel.
 func InFakeTime(outer *testing.T, test func(*testing.T)) {
 	outer.Helper()
-	defer current.Store(nil)
+	defer CurrentBubble.Store(nil)
 	// The OpenID Connect login and the Tencent simulator use the default transport.
 	defer func(old http.RoundTripper) { http.DefaultTransport = old }(http.DefaultTransport)
 	b := &bubble{outer: outer}
@@ -49,11 +49,11 @@ func InFakeTime(outer *testing.T, test func(*testing.T)) {
 		}
 	}()
 	faketime.TestKeepingPools(outer, func(t *testing.T) {
-		time.Sleep(time.Until(fakeStart))
-		b.network = memnet.New()
-		b.local = b.newProcess(t, "127.0.0.1")
-		current.Store(b)
-		http.DefaultTransport = &http.Transport{DialContext: dialContext}
+		time.Sleep(time.Until(FakeStart))
+		b.Network = memnet.New()
+		b.Local = b.newProcess(t, "127.0.0.1")
+		CurrentBubble.Store(b)
+		http.DefaultTransport = &http.Transport{DialContext: DialContext}
 		test(t)
 	})
 }
@@ -62,7 +62,7 @@ func InFakeTime(outer *testing.T, test func(*testing.T)) {
 const latency = 250 * time.Microsecond
 
 func (b *bubble) newProcess(t *testing.T, ip string) *memnet.Process {
-	p := b.network.NewProcess(ip, ip)
+	p := b.Network.NewProcess(ip, ip)
 	p.Latency = func(netip.AddrPort) time.Duration { return latency }
 	t.Cleanup(p.Kill)
 	return p
@@ -93,7 +93,7 @@ func RunInFakeTime(t *testing.T, name string, test func(*testing.T)) {
 // Subtest is t.Run inside a bubble, for cases that share nodes. The bubble's own t refuses Run.
 func Subtest(t *testing.T, name string, test func(*testing.T)) (passed bool) {
 	t.Helper()
-	passed = current.Load().outer.Run(name, func(t *testing.T) {
+	passed = CurrentBubble.Load().outer.Run(name, func(t *testing.T) {
 		returned := false
 		defer func() {
 			if p := recover(); p != nil {
@@ -121,8 +121,8 @@ func NeedsRealTime(t *testing.T) {
 	}
 }
 
-// runInRealTime runs a parallel subtest that [NeedsRealTime]. It waits for all serial subtests.
-func runInRealTime(t *testing.T, name string, test func(*testing.T)) {
+// RunInRealTime runs a parallel subtest that [NeedsRealTime]. It waits for all serial subtests.
+func RunInRealTime(t *testing.T, name string, test func(*testing.T)) {
 	t.Helper()
 	t.Run(name, func(t *testing.T) {
 		NeedsRealTime(t)

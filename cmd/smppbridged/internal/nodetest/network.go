@@ -9,16 +9,21 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"net/http/httptest"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
 	"smppbridge/bridge/aliyun/aliyunsim"
+	"smppbridge/cluster/testdata/memnet"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/daemontest"
 	"smppbridge/cmd/internal/nodefiles"
 	"smppbridge/cmd/smppbridged/internal/access"
 	"smppbridge/cmd/smppbridged/internal/node"
+	"smppbridge/configs"
+	"smppbridge/smpp"
 	"smppbridge/smpp/smpptest"
 )
 
@@ -26,27 +31,27 @@ import (
 
 // Host returns the machine for a node of the running test.
 func Host() node.Host {
-	b := current.Load()
+	b := CurrentBubble.Load()
 	if b == nil {
 		return node.Host{}
 	}
-	return node.Host{Listen: Listen, Dial: dialContext, Cluster: b.adjustCluster}
+	return node.Host{Listen: Listen, Dial: DialContext, Cluster: b.adjustCluster}
 }
 
 // Listen is like net.Listen.
 func Listen(network, addr string) (net.Listener, error) {
-	b := current.Load()
+	b := CurrentBubble.Load()
 	switch {
 	case b == nil:
 		return net.Listen(network, addr)
 	case network != "unix":
-		return b.local.Listen(network, addr)
+		return b.Local.Listen(network, addr)
 	}
 	file, err := access.ListenSocket(context.Background(), filepath.Dir(addr))
 	if err != nil {
 		return nil, err
 	}
-	port, err := b.local.Listen("tcp", "127.0.0.1:0")
+	port, err := b.Local.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		return nil, errors.Join(err, file.Close())
 	}
@@ -75,24 +80,24 @@ type unixConn struct{ net.Conn }
 func (unixConn) LocalAddr() net.Addr  { return &net.UnixAddr{Net: "unix", Name: adminapi.SocketName} }
 func (unixConn) RemoteAddr() net.Addr { return &net.UnixAddr{Net: "unix", Name: "@"} }
 
-func dialContext(ctx context.Context, network, addr string) (net.Conn, error) {
-	b := current.Load()
+func DialContext(ctx context.Context, network, addr string) (net.Conn, error) {
+	b := CurrentBubble.Load()
 	if b == nil {
 		return new(net.Dialer).DialContext(ctx, network, addr)
 	}
 	if port, ok := b.sockets.Load(addr); ok {
 		addr = port.(string)
 	}
-	return b.local.Dial(ctx, "tcp", addr)
+	return b.Local.Dial(ctx, "tcp", addr)
 }
 
-func dial(network, addr string) (net.Conn, error) {
-	return dialContext(context.Background(), network, addr)
+func Dial(network, addr string) (net.Conn, error) {
+	return DialContext(context.Background(), network, addr)
 }
 
 // DialTLS is like tls.Dial, but does not set the server name.
 func DialTLS(addr string, config *tls.Config) (*tls.Conn, error) {
-	plain, err := dial("tcp", addr)
+	plain, err := Dial("tcp", addr)
 	if err != nil {
 		return nil, err
 	}
@@ -104,16 +109,16 @@ func DialTLS(addr string, config *tls.Config) (*tls.Conn, error) {
 	return conn, nil
 }
 
-func dialESME(t *testing.T, addr string) *smpptest.ESME {
+func DialESME(t *testing.T, addr string) *smpptest.ESME {
 	t.Helper()
-	conn, err := dial("tcp", addr)
+	conn, err := Dial("tcp", addr)
 	if err != nil {
 		t.Fatal(err)
 	}
 	return smpptest.New(t, conn)
 }
 
-func listenAnywhere(t *testing.T) net.Listener {
+func ListenAnywhere(t *testing.T) net.Listener {
 	t.Helper()
 	l, err := Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -125,18 +130,18 @@ func listenAnywhere(t *testing.T) net.Listener {
 // FreeAddr returns a loopback address on which nothing listens.
 func FreeAddr(t *testing.T) string {
 	t.Helper()
-	if current.Load() == nil {
+	if CurrentBubble.Load() == nil {
 		return daemontest.FreeAddr(t)
 	}
-	l := listenAnywhere(t)
+	l := ListenAnywhere(t)
 	defer l.Close()
 	return l.Addr().String()
 }
 
-// onTestNetwork lets a simulator's pushes reach the nodes.
-func onTestNetwork(cfg aliyunsim.Config) aliyunsim.Config {
-	if current.Load() != nil {
-		cfg.Transport = &http.Transport{DialContext: dialContext}
+// OnTestNetwork lets a simulator's pushes reach the nodes.
+func OnTestNetwork(cfg aliyunsim.Config) aliyunsim.Config {
+	if CurrentBubble.Load() != nil {
+		cfg.Transport = &http.Transport{DialContext: DialContext}
 	}
 	return cfg
 }
@@ -144,7 +149,7 @@ func onTestNetwork(cfg aliyunsim.Config) aliyunsim.Config {
 // ServeSimulator runs the simulator until the test ends, and returns its address.
 func ServeSimulator(t *testing.T, sim *aliyunsim.Server) string {
 	t.Helper()
-	return daemontest.ServeSimulatorOn(t, sim, listenAnywhere(t))
+	return daemontest.ServeSimulatorOn(t, sim, ListenAnywhere(t))
 }
 
 // WritePair writes a new certificate and its key, and returns the certificate.
@@ -158,11 +163,83 @@ func WritePair(t *testing.T, certFile, keyFile string) *x509.Certificate {
 	if err != nil {
 		t.Fatal(err)
 	}
-	write(t, certFile, string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: pair.Certificate[0]})))
-	write(t, keyFile, string(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: key})))
+	Write(t, certFile, string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: pair.Certificate[0]})))
+	Write(t, keyFile, string(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: key})))
 	cert, err := x509.ParseCertificate(pair.Certificate[0])
 	if err != nil {
 		t.Fatal(err)
 	}
 	return cert
+}
+
+// ServeHTTP serves h until the test ends.
+func ServeHTTP(t *testing.T, h http.Handler) *httptest.Server {
+	t.Helper()
+	server := &httptest.Server{Listener: ListenAnywhere(t), Config: &http.Server{Handler: h}}
+	server.Start()
+	t.Cleanup(server.Close)
+	return server
+}
+
+// WithTLS writes a certificate and key to dir. The returned option adds a TLS listener that
+// uses these files.
+func WithTLS(t *testing.T, dir string) (change func(*node.Options), cert *x509.Certificate) {
+	t.Helper()
+	files := configs.SMPPTLS{
+		Listen: "127.0.0.1:0", CertFile: filepath.Join(dir, "cert"), KeyFile: filepath.Join(dir, "key"),
+		Clients: "optional", Minimum: "1.2",
+	}
+	cert = WritePair(t, files.CertFile, files.KeyFile)
+	return func(o *node.Options) { o.SMPP.TLS = files }, cert
+}
+
+// BindTLS binds over TLS and trusts only cert.
+func (s *System) BindTLS(account string, cert *x509.Certificate) (*Client, error) {
+	s.T.Helper()
+	roots := x509.NewCertPool()
+	roots.AddCert(cert)
+	conn, err := DialTLS(s.SMPPTLSAddr.String(), &tls.Config{RootCAs: roots, ServerName: "localhost"})
+	if err != nil {
+		return nil, err
+	}
+	c := &Client{ESME: smpptest.New(s.T, conn), T: s.T}
+	c.Timeout = WaitTimeout
+	s.Clients = append(s.Clients, c)
+	c.MustBind(smpp.Transceiver, account, Password)
+	return c, nil
+}
+
+// ConnectFrom connects to the SMPP listener from the given loopback address.
+func (s *System) ConnectFrom(addr string) net.Conn {
+	s.T.Helper()
+	conn, err := CurrentBubble.Load().newProcess(s.T, addr).Dial(s.T.Context(), "tcp", s.SMPPAddr.String())
+	if err != nil {
+		s.T.Fatal(err)
+	}
+	s.T.Cleanup(func() { conn.Close() })
+	return conn
+}
+
+// NeverRead sends requests without reading the responses, until the node closes the connection.
+// It returns the start time of the last write. The caller measures write_timeout from that
+// time. The earlier writes are excluded because filling the TCP buffers can be slow.
+func (s *System) NeverRead() (silent time.Time) {
+	conn := s.ConnectFrom("127.0.0.1")
+	// Use a small receive buffer, which fills quickly.
+	if err := conn.(*memnet.Conn).SetReadBuffer(64 << 10); err != nil {
+		s.T.Fatal(err)
+	}
+	smpptest.New(s.T, conn).MustBind(smpp.Transmitter, "test", Password)
+	link := smpp.AppendHeader(nil, smpp.EnquireLinkID, smpp.StatusOK, 5)
+	many := []byte(strings.Repeat(string(link), 4096))
+	if err := conn.SetWriteDeadline(time.Now().Add(WaitTimeout)); err != nil {
+		s.T.Fatal(err)
+	}
+	for {
+		silent = time.Now()
+		if _, err := conn.Write(many); err != nil {
+			return silent
+		}
+		time.Sleep(10 * time.Millisecond) // A write never blocks, so the node would get no time.
+	}
 }

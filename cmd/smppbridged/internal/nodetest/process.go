@@ -1,6 +1,8 @@
 package nodetest
 
 import (
+	"fmt"
+	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -10,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/daemontest"
 )
 
@@ -39,11 +42,11 @@ func (w testWriter) Write(b []byte) (int, error) {
 	return len(b), nil
 }
 
-// awaitForks waits until other tests have finished starting their child processes. Between fork
+// AwaitForks waits until other tests have finished starting their child processes. Between fork
 // and exec, a child shares the open files of the test process. The child could therefore still
 // hold a stopped node's file lock and ports.
-func awaitForks() {
-	if current.Load() != nil { // No other test runs.
+func AwaitForks() {
+	if CurrentBubble.Load() != nil { // No other test runs.
 		return
 	}
 	syscall.ForkLock.RLock()
@@ -61,5 +64,57 @@ func awaitForks() {
 				}
 			}
 		}
+	}
+}
+
+// StartProcess runs smppbridged as a child process and waits until it is ready. The
+// configuration and policy files are written to dir. The argument "credentials" is extra YAML
+// for the configuration file.
+func (s *System) StartProcess(dir, credentials string) *exec.Cmd {
+	s.T.Helper()
+	config, o := filepath.Join(dir, "node.yaml"), &s.Opts
+	o.SMPP.Listen, o.HTTP.Listen, o.Callback.Listen = FreeAddr(s.T), FreeAddr(s.T), FreeAddr(s.T)
+	Write(s.T, filepath.Join(dir, "policy.yaml"), string(o.Policy))
+	Write(s.T, config, fmt.Sprintf(`
+node_id: n1
+data_dir: %s/data
+smpp: {listen: %q}
+http: {listen: %q}
+callback: {listen: %q, secret: %s}
+cluster: {listen: %q}
+log: {level: error, format: text}
+`, dir, o.SMPP.Listen, o.HTTP.Listen, o.Callback.Listen, CallbackSecret, FreeAddr(s.T))+credentials)
+	process := StartDaemon(s.T, config)
+	s.T.Cleanup(func() { _, _ = process.Process.Kill(), process.Wait() })
+	s.Eventually("the process is ready", func() bool {
+		status, _ := s.Ask(http.MethodGet, "/readyz", "")
+		return status == http.StatusOK
+	})
+	return process
+}
+
+// StartWithProcess is like Start, but n1 runs as a separate process. The result makes n1 the leader,
+// and kills it.
+func (f *Three) StartWithProcess() (killLeader func()) {
+	t, dir, first, s := f.T, f.T.TempDir(), f.Nodes[0], f.Nodes[1]
+	config := filepath.Join(dir, "node.yaml")
+	Write(t, filepath.Join(dir, "policy.yaml"), string(first.Opts.Policy))
+	Write(t, filepath.Join(dir, "key"), "sim-key\n"+SimSecret+"\n")
+	Write(t, config, fmt.Sprintf(hookNodeConfig, dir, FreeAddr(t), first.Opts.HTTP.Listen, first.Opts.Cluster.Listen, FreeAddr(t)))
+	process := StartDaemon(t, config)
+	admin := adminapi.Client{Addr: first.Opts.HTTP.Listen}
+	s.Eventually("n1 is ready", func() bool {
+		_, err := adminapi.GetReady.Call(t.Context(), admin, adminapi.Empty{}, nil)
+		return err == nil
+	})
+	for _, n := range f.Nodes[1:] {
+		started := n.StartLater()
+		first.Join(n)
+		f.AwaitStart(n, started)
+	}
+	return func() {
+		s.MoveLeadershipTo("n1")
+		Want(t, "kill error", process.Process.Kill(), nil)
+		_ = process.Wait()
 	}
 }

@@ -23,7 +23,7 @@ func Request(t *testing.T, method, url, body string) (int, string) {
 		t.Fatal(err)
 	}
 	// Keep-alives are off, because idle connections would delay the node's shutdown.
-	client := &http.Client{Transport: &http.Transport{DialContext: dialContext, DisableKeepAlives: true}}
+	client := &http.Client{Transport: &http.Transport{DialContext: DialContext, DisableKeepAlives: true}}
 	resp, err := client.Do(req)
 	if err != nil {
 		return 0, err.Error()
@@ -36,7 +36,7 @@ func Request(t *testing.T, method, url, body string) (int, string) {
 	return resp.StatusCode, string(got)
 }
 
-// Ask sends a request to the admin listener. Unlike s.admin, it also works while the node is
+// Ask sends a request to the admin listener. Unlike s.Admin, it also works while the node is
 // starting.
 func (s *System) Ask(method, path, body string) (int, string) {
 	s.T.Helper()
@@ -81,7 +81,7 @@ func (s *System) BackUp() string {
 	code, body := s.Ask(http.MethodGet, "/v1/cluster/snapshot", "")
 	Want(s.T, "status of the snapshot request", code, http.StatusOK)
 	file := filepath.Join(s.T.TempDir(), "backup")
-	write(s.T, file, body)
+	Write(s.T, file, body)
 	return file
 }
 

@@ -18,8 +18,8 @@ import (
 	"smppbridge/store"
 )
 
-// systemPolicy has an ESME account for each tested feature. The resend delays are short.
-const systemPolicy = `
+// SystemPolicy has an ESME account for each tested feature. The resend delays are short.
+const SystemPolicy = `
 signatures: [阿里云测试, 速通银行]
 classes:
   otp: {validity: 5m, on_uncertain: report, resend_after: 1s}
@@ -38,17 +38,17 @@ accounts:
 `
 
 const (
-	password       = daemontest.Password
-	simSecret      = daemontest.SimSecret
-	callbackSecret = daemontest.CallbackSecret
-	privateCode    = daemontest.Code
+	Password       = daemontest.Password
+	SimSecret      = daemontest.SimSecret
+	CallbackSecret = daemontest.CallbackSecret
+	PrivateCode    = daemontest.Code
 	Phone          = "13912345678" // the usual recipient
 )
 
 // These are short names for the parts of daemontest that most tests use.
 var (
-	write, hashOf    = daemontest.WriteFile, daemontest.HashOf
-	retryEvery, wait = daemontest.RetryEvery, daemontest.Sleep
+	Write, HashOf    = daemontest.WriteFile, daemontest.HashOf
+	RetryEvery, Wait = daemontest.RetryEvery, daemontest.Sleep
 )
 
 type logBuffer = daemontest.Log
@@ -61,34 +61,34 @@ type System struct {
 	Sim  *aliyunsim.Server
 	Opts node.Options
 	Logs *logBuffer
-	end  func()        // stops the node
-	done chan struct{} // closed when the node has stopped
-	err  error         // result of Node.Wait, set before done is closed
+	End  func()        // stops the node
+	Done chan struct{} // closed when the node has stopped
+	Err  error         // result of Node.Wait, set before Done is closed
 
-	clients []*client
+	Clients []*Client
 }
 
 // StartSystem starts a node with an empty data directory. Each function in change can modify
 // the node's options.
 func StartSystem(t *testing.T, change ...func(*node.Options)) *System {
 	t.Helper()
-	sim, addr := newSimulator(t)
+	sim, addr := NewSimulator(t)
 	s := NewSystem(t, sim, addr, change...)
 	s.Start()
 	s.EndWithTest()
 	return s
 }
 
-// newSimulator starts a simulator that sends delivery reports quickly.
-func newSimulator(t *testing.T, change ...func(*aliyunsim.Config)) (*aliyunsim.Server, string) {
+// NewSimulator starts a simulator that sends delivery reports quickly.
+func NewSimulator(t *testing.T, change ...func(*aliyunsim.Config)) (*aliyunsim.Server, string) {
 	t.Helper()
 	cfg := aliyunsim.DevConfig()
 	cfg.Reports = aliyunsim.ReportConfig{Delay: 20 * time.Millisecond, Window: 5 * time.Millisecond,
-		Retries: retryEvery(50*time.Millisecond, 1000)}
+		Retries: RetryEvery(50*time.Millisecond, 1000)}
 	for _, f := range change {
 		f(&cfg)
 	}
-	sim, err := aliyunsim.New(onTestNetwork(cfg))
+	sim, err := aliyunsim.New(OnTestNetwork(cfg))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -99,17 +99,17 @@ func newSimulator(t *testing.T, change ...func(*aliyunsim.Config)) (*aliyunsim.S
 func NewSystem(t *testing.T, sim *aliyunsim.Server, addr string, change ...func(*node.Options)) *System {
 	t.Helper()
 	daemontest.AvoidMidnight(t)
-	key, err := aliyun.Static("sim-key", simSecret, "")
+	key, err := aliyun.Static("sim-key", SimSecret, "")
 	if err != nil {
 		t.Fatal(err)
 	}
-	s := &System{T: t, Sim: sim, Logs: new(logBuffer), end: func() {}}
+	s := &System{T: t, Sim: sim, Logs: new(logBuffer), End: func() {}}
 	s.Opts = node.Options{
 		Node:           configs.DefaultNode(),
 		Host:           Host(),
-		CallbackSecret: callbackSecret,
+		CallbackSecret: CallbackSecret,
 		Credentials:    map[string]aliyun.Credentials{configs.DefaultCredential: key},
-		Policy:         []byte(strings.NewReplacer("ENDPOINT", addr, "HASH", hashOf(t, password)).Replace(systemPolicy)),
+		Policy:         []byte(strings.NewReplacer("ENDPOINT", addr, "HASH", HashOf(t, Password)).Replace(SystemPolicy)),
 		Log:            slog.New(slog.NewTextHandler(s.Logs, &slog.HandlerOptions{Level: slog.LevelDebug})),
 	}
 	s.Opts.NodeID, s.Opts.DataDir = "n1", t.TempDir()
@@ -152,13 +152,13 @@ func (s *System) EndWithTest() {
 // Start starts the node, and waits until it serves.
 func (s *System) Start() {
 	s.T.Helper()
-	if err := s.tryStart(); err != nil {
+	if err := s.TryStart(); err != nil {
 		s.T.Fatal(err)
 	}
 }
 
-// tryStart starts the node, and returns the error of a failed start.
-func (s *System) tryStart() error {
+// TryStart starts the node, and returns the error of a failed start.
+func (s *System) TryStart() error {
 	n, err := node.Start(s.T.Context(), s.Opts)
 	if err == nil {
 		s.runInBackground(n)
@@ -169,33 +169,33 @@ func (s *System) tryStart() error {
 // runInBackground keeps a started node running in the background until s.Stop is called.
 func (s *System) runInBackground(n *node.Node) {
 	s.Node = n
-	s.Sim.SetReportURL("http://" + n.CallbackAddr.String() + "/callback/" + callbackSecret + "/smsreport")
+	s.Sim.SetReportURL("http://" + n.CallbackAddr.String() + "/callback/" + CallbackSecret + "/smsreport")
 	ctx, cancel := context.WithCancel(context.Background())
-	s.done = make(chan struct{})
-	go func() { defer close(s.done); s.err = n.Wait(ctx) }()
-	s.end = func() {
+	s.Done = make(chan struct{})
+	go func() { defer close(s.Done); s.Err = n.Wait(ctx) }()
+	s.End = func() {
 		cancel()
-		<-s.done
-		awaitForks()
-		if s.err != nil {
-			s.T.Errorf("node %s stopped with an error: %v", s.Opts.NodeID, s.err)
+		<-s.Done
+		AwaitForks()
+		if s.Err != nil {
+			s.T.Errorf("node %s stopped with an error: %v", s.Opts.NodeID, s.Err)
 		}
 	}
 }
 
 // Stop stops the node cleanly.
-func (s *System) Stop() { s.end() }
+func (s *System) Stop() { s.End() }
 
 // HangUp closes the clients' connections.
 func (s *System) HangUp() {
-	for _, c := range s.clients {
+	for _, c := range s.Clients {
 		c.Close()
 	}
-	s.clients = nil
+	s.Clients = nil
 }
 
-// restart stops the node cleanly and starts it on the same data.
-func (s *System) restart() {
+// Restart stops the node cleanly and starts it on the same data.
+func (s *System) Restart() {
 	s.T.Helper()
 	s.HangUp()
 	s.Stop()
@@ -203,12 +203,12 @@ func (s *System) restart() {
 }
 
 // Bind returns a bound ESME.
-func (s *System) Bind(account string, typ smpp.BindType) *client {
+func (s *System) Bind(account string, typ smpp.BindType) *Client {
 	s.T.Helper()
-	c := &client{ESME: dialESME(s.T, s.SMPPAddr.String()), t: s.T}
+	c := &Client{ESME: DialESME(s.T, s.SMPPAddr.String()), T: s.T}
 	c.Timeout = WaitTimeout
-	s.clients = append(s.clients, c)
-	c.MustBind(typ, account, password)
+	s.Clients = append(s.Clients, c)
+	c.MustBind(typ, account, Password)
 	return c
 }
 
@@ -222,9 +222,9 @@ func (s *System) SMSCount(phone string) (n int) {
 	return n
 }
 
-// leaveToSimulation skips a slow test in the short run. The simulation's fixed seeds must notice the
+// LeaveToSimulation skips a slow test in the short run. The simulation's fixed seeds must notice the
 // faults that the test guards against.
-func leaveToSimulation(t *testing.T) {
+func LeaveToSimulation(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs with LONG=1")
 	}
@@ -261,27 +261,27 @@ func (s *System) State(id string) store.State {
 	return st.State
 }
 
-// client is an ESME that answers the node's requests.
-type client struct {
+// Client is an ESME that answers the node's requests.
+type Client struct {
 	*smpptest.ESME
-	t        *testing.T
-	receipts []receivedReceipt // in the order of arrival
-	incoming []*smpp.DeliverSM
+	T        *testing.T
+	Receipts []receivedReceipt // in the order of arrival
+	Incoming []*smpp.DeliverSM
 }
 
 // A receivedReceipt holds a parsed receipt and its PDU.
 type receivedReceipt struct {
 	smpp.Receipt
-	pdu *smpp.DeliverSM
+	PDU *smpp.DeliverSM
 }
 
-// submit sends a text and returns the status and message_id from the response.
-func (c *client) submit(to, text string, change ...func(*smpp.SubmitSM)) (smpp.Status, string) {
-	c.t.Helper()
+// Submit sends a text and returns the status and message_id from the response.
+func (c *Client) Submit(to, text string, change ...func(*smpp.SubmitSM)) (smpp.Status, string) {
+	c.T.Helper()
 	dc := smpp.ChooseDataCoding(smpp.AlphabetGSM7, text)
 	octets, err := smpp.EncodeText(dc, smpp.AlphabetGSM7, text)
 	if err != nil {
-		c.t.Fatal(err)
+		c.T.Fatal(err)
 	}
 	m := &smpp.SubmitSM{
 		SourceAddrTON: 3, SourceAddr: "10690000", DestAddrTON: 1, DestAddrNPI: 1, DestinationAddr: to,
@@ -292,7 +292,7 @@ func (c *client) submit(to, text string, change ...func(*smpp.SubmitSM)) (smpp.S
 	}
 	seq := c.Send(m)
 	for {
-		h, p := c.take()
+		h, p := c.Take()
 		if resp, ok := p.(*smpp.SubmitSMResp); ok && h.Sequence == seq {
 			return h.Status, resp.MessageID
 		}
@@ -300,31 +300,31 @@ func (c *client) submit(to, text string, change ...func(*smpp.SubmitSM)) (smpp.S
 }
 
 // MustSubmit submits a text, expects ESME_ROK and returns the message_id.
-func (c *client) MustSubmit(to, text string, change ...func(*smpp.SubmitSM)) string {
-	c.t.Helper()
-	st, id := c.submit(to, text, change...)
+func (c *Client) MustSubmit(to, text string, change ...func(*smpp.SubmitSM)) string {
+	c.T.Helper()
+	st, id := c.Submit(to, text, change...)
 	if st != smpp.StatusOK || id == "" {
-		c.t.Fatalf("submit_sm_resp: status = %v, message_id = %q; want ESME_ROK and an id", st, id)
+		c.T.Fatalf("submit_sm_resp: status = %v, message_id = %q; want ESME_ROK and an id", st, id)
 	}
 	return id
 }
 
-// take reads one PDU. It answers deliver_sm and enquire_link, and records each deliver_sm.
-func (c *client) take() (smpp.Header, smpp.PDU) {
-	c.t.Helper()
+// Take reads one PDU. It answers deliver_sm and enquire_link, and records each deliver_sm.
+func (c *Client) Take() (smpp.Header, smpp.PDU) {
+	c.T.Helper()
 	h, p := c.Next()
 	switch p := p.(type) {
 	case *smpp.DeliverSM:
 		if p.ESMClass&smpp.ESMClassReceipt == 0 {
-			c.incoming = append(c.incoming, p)
+			c.Incoming = append(c.Incoming, p)
 			c.Respond(h.Sequence, smpp.StatusOK, &smpp.DeliverSMResp{})
 			break
 		}
 		r, err := smpp.ParseReceipt(p.ShortMessage, time.UTC)
 		if err != nil {
-			c.t.Fatalf("deliver_sm is not a receipt: %v", err)
+			c.T.Fatalf("deliver_sm is not a receipt: %v", err)
 		}
-		c.receipts = append(c.receipts, receivedReceipt{r, p})
+		c.Receipts = append(c.Receipts, receivedReceipt{r, p})
 		c.Respond(h.Sequence, smpp.StatusOK, &smpp.DeliverSMResp{})
 	case *smpp.EnquireLink:
 		c.Respond(h.Sequence, smpp.StatusOK, &smpp.EnquireLinkResp{})
@@ -333,14 +333,14 @@ func (c *client) take() (smpp.Header, smpp.PDU) {
 }
 
 // Receipt waits for the receipt of a message.
-func (c *client) Receipt(id string) receivedReceipt {
-	c.t.Helper()
+func (c *Client) Receipt(id string) receivedReceipt {
+	c.T.Helper()
 	for {
-		for _, r := range c.receipts {
+		for _, r := range c.Receipts {
 			if r.MessageID == id {
 				return r
 			}
 		}
-		c.take()
+		c.Take()
 	}
 }

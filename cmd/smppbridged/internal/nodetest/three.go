@@ -17,7 +17,7 @@ import (
 
 // A Three holds three nodes that share one simulated Alibaba Cloud API.
 type Three struct {
-	t     *testing.T
+	T     *testing.T
 	Sim   *aliyunsim.Server
 	Nodes []*System // n1, n2, n3
 }
@@ -26,15 +26,15 @@ type Three struct {
 // cluster. Cluster and admin addresses stay the same across restarts.
 func PrepareThree(t *testing.T, change ...func(*node.Options)) *Three {
 	t.Helper()
-	sim, addr := newSimulator(t)
-	return prepareThreeAt(t, sim, addr, change...)
+	sim, addr := NewSimulator(t)
+	return PrepareThreeAt(t, sim, addr, change...)
 }
 
-// prepareThreeAt is like PrepareThree, but uses an existing simulator.
-func prepareThreeAt(t *testing.T, sim *aliyunsim.Server, addr string, change ...func(*node.Options)) *Three {
+// PrepareThreeAt is like PrepareThree, but uses an existing simulator.
+func PrepareThreeAt(t *testing.T, sim *aliyunsim.Server, addr string, change ...func(*node.Options)) *Three {
 	t.Helper()
 	daemontest.SkipIfShort(t, "TestThreeNodes", "TestAllStopAndStart", "TestLimitsHoldOnAllNodes")
-	f := &Three{t: t, Sim: sim}
+	f := &Three{T: t, Sim: sim}
 	for i := range 3 {
 		s := NewSystem(t, sim, addr, change...)
 		s.Opts.NodeID = fmt.Sprintf("n%d", i+1)
@@ -42,7 +42,7 @@ func prepareThreeAt(t *testing.T, sim *aliyunsim.Server, addr string, change ...
 		// The node advertises a host name, but listens on an IP address.
 		s.Opts.Cluster.Advertise = strings.Replace(s.Opts.Cluster.Listen, "127.0.0.1", "localhost", 1)
 		s.Opts.Cluster.Bootstrap = i == 0
-		if current.Load() == nil {
+		if CurrentBubble.Load() == nil {
 			s.Opts.RaftTimeout = 2 * time.Second // In real time, the tests that run in parallel can stall a node.
 		}
 		s.EndWithTest()
@@ -55,13 +55,13 @@ func prepareThreeAt(t *testing.T, sim *aliyunsim.Server, addr string, change ...
 func StartThree(t *testing.T, change ...func(*node.Options)) *Three {
 	t.Helper()
 	f := PrepareThree(t, change...)
-	f.start()
+	f.Start()
 	return f
 }
 
-// start starts the first node, and then adds the other two to its cluster.
-func (f *Three) start() {
-	f.t.Helper()
+// Start starts the first node, and then adds the other two to its cluster.
+func (f *Three) Start() {
+	f.T.Helper()
 	f.Nodes[0].Start()
 	for _, s := range f.Nodes[1:] {
 		started := s.StartLater()
@@ -70,8 +70,8 @@ func (f *Three) start() {
 	}
 }
 
-// moveLeadershipTo prepares a fault of the leader in real time, where any node may have been elected.
-func (s *System) moveLeadershipTo(id string) {
+// MoveLeadershipTo prepares a fault of the leader in real time, where any node may have been elected.
+func (s *System) MoveLeadershipTo(id string) {
 	s.T.Helper()
 	s.Eventually(id+" is the leader", func() bool {
 		if s.Cluster.LeaderID() != id {
@@ -84,7 +84,7 @@ func (s *System) moveLeadershipTo(id string) {
 // A result holds the return values of node.Start.
 type result struct {
 	node *node.Node
-	err  error
+	Err  error
 }
 
 // StartLater starts a node in a goroutine, because startup can block until other nodes are
@@ -100,10 +100,10 @@ func (s *System) StartLater() <-chan result {
 
 // AwaitStart waits until a node has finished starting.
 func (f *Three) AwaitStart(s *System, started <-chan result) {
-	f.t.Helper()
-	r := MustReceive(f.t, started, "start of "+s.Opts.NodeID)
-	if r.err != nil {
-		f.t.Fatalf("%s: %v", s.Opts.NodeID, r.err)
+	f.T.Helper()
+	r := MustReceive(f.T, started, "start of "+s.Opts.NodeID)
+	if r.Err != nil {
+		f.T.Fatalf("%s: %v", s.Opts.NodeID, r.Err)
 	}
 	s.runInBackground(r.node)
 }
@@ -130,9 +130,9 @@ func (s *System) Join(other *System) {
 	})
 }
 
-// awaitLeader waits until there is a leader, and returns it.
-func (f *Three) awaitLeader() (leader *System) {
-	f.t.Helper()
+// AwaitLeader waits until there is a leader, and returns it.
+func (f *Three) AwaitLeader() (leader *System) {
+	f.T.Helper()
 	f.Nodes[0].Eventually("a leader", func() bool {
 		i := slices.IndexFunc(f.Nodes, func(s *System) bool { return s.Cluster.IsLeader() })
 		if i >= 0 {
@@ -145,8 +145,8 @@ func (f *Three) awaitLeader() (leader *System) {
 
 // Leader waits until the cluster has a leader. It returns the leader and one follower.
 func (f *Three) Leader() (leader, other *System) {
-	f.t.Helper()
-	leader = f.awaitLeader()
+	f.T.Helper()
+	leader = f.AwaitLeader()
 	for _, s := range f.Nodes {
 		if s != leader {
 			other = s
@@ -168,7 +168,7 @@ func StartAll(t *testing.T, nodes []*System) {
 		started = append(started, s.StartLater())
 	}
 	for i, s := range nodes {
-		(&Three{t: t}).AwaitStart(s, started[i])
+		(&Three{T: t}).AwaitStart(s, started[i])
 	}
 }
 
@@ -180,4 +180,26 @@ func StopAll(nodes []*System) {
 		stopped.Go(s.Stop)
 	}
 	stopped.Wait()
+}
+
+// HandOver transfers leadership to another node.
+func (f *Three) HandOver() {
+	f.T.Helper()
+	f.HandOverTo(f.Nodes[(slices.Index(f.Nodes, f.AwaitLeader())+1)%len(f.Nodes)])
+}
+
+// HandOverTo makes the given node the leader.
+func (f *Three) HandOverTo(other *System) {
+	f.T.Helper()
+	if f.AwaitLeader() == other {
+		return
+	}
+	other.MustRequest(http.MethodPost, "/v1/cluster/transfer", fmt.Sprintf(`{"node":%q}`, other.Opts.NodeID), http.StatusOK, nil)
+	other.Eventually("the chosen node is the leader", other.Cluster.IsLeader)
+}
+
+func (f *Three) HangUp() {
+	for _, s := range f.Nodes {
+		s.HangUp()
+	}
 }

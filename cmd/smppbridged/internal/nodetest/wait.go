@@ -39,6 +39,6 @@ func Eventually(t *testing.T, what string, ok func() bool) {
 			t.Fatalf("timed out after %v waiting for: %s", WaitTimeout, what)
 		}
 		// A long wait polls less often, because ok can be as dear as a request to three nodes.
-		wait(t, t.Context(), min(5*time.Millisecond+waited/20, 100*time.Millisecond))
+		Wait(t, t.Context(), min(5*time.Millisecond+waited/20, 100*time.Millisecond))
 	}
 }

@@ -1,0 +1,113 @@
+package admintest
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"smppbridge/cmd/internal/adminapi"
+	. "smppbridge/cmd/smppbridged/internal/nodetest"
+	"smppbridge/smpp"
+	"smppbridge/store"
+)
+
+func TestConsoleOverview(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		s := StartSystem(t, new(ChatGroup).Connect(t))
+		s.Admin("GET", "/v1/cluster/snapshot")
+		s.Eventually("the backup is recorded", func() bool { return s.Store.RecordCount("backup") > 0 })
+		guest := UserAt(t, s.HTTPAddr.String())
+		guest.Browse(200, "/").Shows(`<a href="/test">Send a test</a><p>`, "Connect a client</a>", "Add the first user</a>", "!All is well")
+		c := s.Bind("test", smpp.Transceiver)
+		c.Receipt(c.MustSubmit(Phone, "hello"))
+		s.HangUp()
+		s.ImportAll()
+		// The leader writes this record when a query finds a result, which takes at least 10 s.
+		_, err := s.Cluster.Propose(t.Context(), &store.Put{Items: []store.PutItem{{Space: "reports", Key: "sim", Value: []byte("asked")}}})
+		Want(t, "error of Propose", err, nil)
+		viewer, _ := s.AddStaff()
+		viewer.Browse(200, "/").Shows("!Connect a client", "!to set up", `!href="/test"`, "!SmsReport",
+			"rate 100.0%<", `href="/accounts/test"`, `<path class="f-d"`, `data-refresh="10"`, "!overview.", "!traffic.")
+		viewer.With("Accept-Language", "zh").Browse(200, "/?updates=off").Shows("送达率", "已停止刷新", "!data-refresh")
+	})
+}
+
+func TestConsoleListsTheFirstStepsUntil100Messages(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		s := StartSystem(t)
+		c, guest := s.Bind("test", smpp.Transmitter), UserAt(t, s.HTTPAddr.String())
+		guest.Expect(200, "POST /v1/pause")
+		for range 99 {
+			c.MustSubmit(Phone, "hello")
+		}
+		guest.Browse(200, "/").Shows("Add the first user</a>", "!Send a test</a><p>", "!Connect a client</a>")
+		c.MustSubmit(Phone, "hello")
+		guest.Browse(303, "/resume", "kind", "account", "name", "test") // A change empties the console's cache.
+		guest.Browse(200, "/").Shows("!Add the first user", "No backup is known", "No chat group is set")
+		c.MustSubmit(Phone, "hello")
+		s.ImportAll()
+		newest := guest.Browse(200, "/messages?account=test")
+		newest.Shows("101 messages", "101 waiting or sent", "/messages/export.csv?account=test", "!/messages/0000000001")
+		guest.Browse(200, newest.Submatch(`href="([^"]*after=[^"]*)"`)).Shows("/messages/0000000001")
+	})
+}
+
+func TestFirstStepsHaveTheChatGroupAndABackup(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		s := StartSystem(t)
+		UserAt(t, s.HTTPAddr.String()).Browse(200, "/").Shows("Connect a chat group</a>", "Make the first backup</a>")
+		s.Admin("GET", "/v1/cluster/snapshot?will_report=true")
+		time.Sleep(time.Second)
+		Want(t, "a download that was not reported counts", Decoded[adminapi.Status](s, "/v1/status").BackedUp, false)
+		RootOf(s).Expect(200, `POST /v1/cluster/backups {"saved":true}`)
+		new(ChatGroup).Connect(t)(&s.Opts)
+		s.Restart()
+		UserAt(t, s.HTTPAddr.String()).Browse(200, "/").Shows("Connect a chat group</b>", "Make the first backup</b>", "Last known backup: 20", "!No chat group")
+	})
+}
+
+func startSiteWithAnAdmin(t *testing.T) *MarkedSite {
+	s := &MarkedSite{System: StartSystem(t)}
+	s.Root = RootOf(s.System)
+	s.Root.Add("boss", "admin", true)
+	return s
+}
+
+// verdictShows waits until the verdict of a page has a text, and returns the page.
+func verdictShows(s *System, c UserClient, path, text string) (p BrowsedPage) {
+	s.T.Helper()
+	s.Eventually("the verdict of "+path+" has "+text, func() bool {
+		p = c.Browse(200, path)
+		return strings.Contains(p.Submatch(`(?s)(<section class="verdict .*?</header>)`), text)
+	})
+	return p
+}
+
+func TestConsoleVerdictNamesRefusalsWithoutAnAlert(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		s := startSiteWithAnAdmin(t)
+		all, own := s.User("all", "view"), s.User("own", "operate", "test")
+		verdictShows(s.System, own, "/", "Your accounts have no known problems")
+		for _, account := range []string{"slow", "slow", "test"} {
+			status, _ := s.Bind(account, smpp.Transmitter).Submit("123", "private")
+			Want(t, "status for a bad number", status, smpp.StatusInvDstAdr)
+		}
+		verdictShows(s.System, all, "/", ">3 submits were refused").Shows("2 of them from the account slow")
+		p := verdictShows(s.System, own, "/", ">1 submit was refused")
+		p.Shows("Account test: Not a mobile number", "submits refused", "!slow")
+		own.Browse(200, p.Submatch(`class="btn go big" href="(.*?)"`)).Shows("Not a mobile number", "Next step: Check the phone number")
+	})
+}
+
+func TestConsoleShowsAnAccountWithAnUploadAsMoving(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		s := startSiteWithAnAdmin(t)
+		viewer, other := s.User("all", "view"), s.User("other", "view", "slow")
+		s.Root.Expect(200, "PUT /v1/accounts/otp/upload hello")
+		viewer.Browse(200, "/accounts?name=otp").Shows(">moving<")
+		verdictShows(s.System, viewer, "/accounts/otp", "A system is moving")
+		Want(t, "uploads that a limited user sees", other.Expect(200, "GET /v1/uploads").Field("accounts"), "[]")
+		s.Root.Expect(200, "DELETE /v1/accounts/otp/upload")
+		verdictShows(s.System, viewer, "/accounts/otp", "No message was accepted in the last 7")
+	})
+}

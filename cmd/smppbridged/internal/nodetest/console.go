@@ -1,0 +1,137 @@
+package nodetest
+
+import (
+	"bytes"
+	"html"
+	"io"
+	"mime/multipart"
+	"net/http"
+	"net/url"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// Submatch matches a regular expression against the page. It returns the first capture group,
+// with HTML entities decoded.
+func (p BrowsedPage) Submatch(pattern string) string {
+	p.T.Helper()
+	match := regexp.MustCompile(pattern).FindStringSubmatch(p.HTML)
+	if match == nil {
+		p.T.Fatalf("%s does not match %s:\n%s", p.Request.URL, pattern, p.HTML)
+	}
+	return html.UnescapeString(match[1])
+}
+
+// A BrowsedPage is an HTTP response from the web console.
+type BrowsedPage struct {
+	*http.Response
+	UserClient
+	HTML string
+}
+
+// Browse requests a page and checks its status. The optional arguments are names and values of
+// form fields. If any are given, browse posts the form.
+func (c UserClient) Browse(status int, path string, pairs ...string) BrowsedPage {
+	c.T.Helper()
+	method, form := http.MethodGet, url.Values{}
+	for i := 0; i < len(pairs); i += 2 {
+		method, form[pairs[i]] = http.MethodPost, append(form[pairs[i]], pairs[i+1])
+	}
+	req, _ := http.NewRequest(method, c.URL+path, strings.NewReader(form.Encode()))
+	return c.open(status, req, "application/x-www-form-urlencoded")
+}
+
+func (c UserClient) open(status int, req *http.Request, contentType string) BrowsedPage {
+	c.T.Helper()
+	method, path := req.Method, req.URL.RequestURI()
+	req.Header = c.With("Content-Type", contentType).Headers
+	resp, err := c.Transport.RoundTrip(req)
+	if err != nil {
+		c.T.Fatal(err)
+	}
+	defer resp.Body.Close()
+	body, _ := io.ReadAll(resp.Body)
+	if resp.StatusCode != status {
+		c.T.Fatalf("status of %s %s = %d, want %d\n%.4000s", method, path, resp.StatusCode, status, body)
+	}
+	page := string(body)
+	Want(c.T, "a link or the title of "+path+" has the phone number", strings.Contains(page, Phone) && phoneInHistory.MatchString(page), false)
+	return BrowsedPage{resp, c, page}
+}
+
+var phoneInHistory = regexp.MustCompile(`(href="|action="|<title>)[^"<]*` + Phone)
+
+// Submit posts the form that has the button, with its fields as a browser sends them. The optional
+// arguments are the names and values that the user enters.
+func (p BrowsedPage) Submit(status int, button string, typed ...string) BrowsedPage {
+	p.T.Helper()
+	button = `[^>]*>` + regexp.QuoteMeta(button) + `[^<]*</button>`
+	form := regexp.MustCompile(`(?s)^.*(<form[^>]* action="(.*?)".*?` + button + `)`).FindStringSubmatch(p.HTML)
+	if form == nil {
+		p.T.Fatalf("%s has no button %s:\n%s", p.Request.URL, button, p.HTML)
+	}
+	pairs := append([]string{"", ""}, typed...) // An empty form is a POST too.
+	for _, field := range []string{
+		`<input(?: type="(?:hidden|text|tel)")? name="([^"]*)" value="([^"]*)"`,
+		`name="([^"]*)" value="([^"]*)"(?: checked|` + button + `)`,
+		`<select name="([^"]*)".*? value="([^"]*)" selected`,
+		`<textarea[^>]* name="([^"]*)"[^>]*>\n([^<]*)`,
+	} {
+		for _, m := range regexp.MustCompile(field).FindAllStringSubmatch(form[1], -1) {
+			if !slices.Contains(typed, m[1]) {
+				pairs = append(pairs, m[1], html.UnescapeString(m[2]))
+			}
+		}
+	}
+	return p.With("Referer", p.Request.URL.String()).Browse(status, html.UnescapeString(form[2]), pairs...)
+}
+
+// AddStaff turns logins on, and returns users with the roles view and operate.
+func (s *System) AddStaff() (viewer, operator UserClient) {
+	guest, root := UserAt(s.T, s.HTTPAddr.String()), RootOf(s)
+	root.Add("a", "admin", true)
+	return guest.As(root.Add("v", "view", true)), guest.As(root.Add("o", "operate", true))
+}
+
+// Shows checks that the page contains each text. The prefix "!" marks a text that must be
+// absent.
+func (p BrowsedPage) Shows(texts ...string) {
+	p.T.Helper()
+	for _, text := range texts {
+		text, absent := strings.CutPrefix(text, "!")
+		Want(p.T, p.Request.URL.Path+" contains "+text, strings.Contains(p.HTML, text), !absent)
+	}
+}
+
+// LeadsTo checks that the response redirects to location. It returns the new cookies in the
+// format of a Cookie header.
+func (p BrowsedPage) LeadsTo(location string) string {
+	p.T.Helper()
+	Want(p.T, "Location", p.Header.Get("Location"), location)
+	var pairs []string
+	for _, c := range p.Cookies() {
+		pairs = append(pairs, c.Name+"="+c.Value)
+	}
+	return strings.Join(pairs, "; ")
+}
+
+const UploadPath, TextsPath = "/v1/accounts/otp/upload", "/accounts/otp/texts"
+
+// Upload posts the console's form with a file, which may be empty, and names and values of other fields.
+func (c UserClient) Upload(status int, file string, pairs ...string) BrowsedPage {
+	c.T.Helper()
+	var body bytes.Buffer // Writing to it cannot fail.
+	form, name := multipart.NewWriter(&body), "<u>三月.csv"
+	if file == "" {
+		name = ""
+	}
+	w, _ := form.CreateFormFile("file", name)
+	_, _ = io.WriteString(w, file)
+	for i := 0; i < len(pairs); i += 2 {
+		_ = form.WriteField(pairs[i], pairs[i+1])
+	}
+	_ = form.Close()
+	req, _ := http.NewRequest(http.MethodPost, c.URL+TextsPath+"/upload", &body)
+	return c.open(status, req, form.FormDataContentType())
+}

@@ -1,0 +1,126 @@
+package policytest
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"path/filepath"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+
+	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/policytext"
+	"smppbridge/cmd/smppbridged/internal/node"
+	. "smppbridge/cmd/smppbridged/internal/nodetest"
+	"smppbridge/configs"
+	"smppbridge/store"
+)
+
+// A newKey is a place in SystemPolicy for a key with the tag "since", and the key's zero value.
+type newKey struct {
+	path  policytext.Path
+	value string
+}
+
+func newKeys(t reflect.Type, path policytext.Path) (keys []newKey) {
+	entries := map[string]string{"accounts": "test", "templates": "SMS_100000003", "vars": "content", "classes": "notice", "routes": "sim", "dialects": "k"}
+	switch t.Kind() {
+	case reflect.Pointer:
+		return newKeys(t.Elem(), path)
+	case reflect.Slice, reflect.Map:
+		return newKeys(t.Elem(), append(path, entries[path[len(path)-1]]))
+	case reflect.Struct:
+		for field := range t.Fields() {
+			at := append(slices.Clone(path), field.Tag.Get("yaml"))
+			if field.Tag.Get("since") != "" {
+				zero, _ := json.Marshal(reflect.Zero(field.Type).Interface())
+				keys = append(keys, newKey{at, string(zero)})
+			}
+			keys = append(keys, newKeys(field.Type, at)...)
+		}
+	}
+	return keys
+}
+
+func (k newKey) addTo(t *testing.T, doc string) string {
+	t.Helper()
+	if len(k.path) > 1 && k.path[0] == "dialects" {
+		doc = "dialects:\n  - {name: k, like: kannel}\n" + doc
+	}
+	doc, err := policytext.Set(doc, k.path, k.value)
+	if err != nil {
+		t.Fatalf("set %v: %v", k.path, err)
+	}
+	return doc
+}
+
+func holdVersion(o *node.Options) { o.Cluster.HoldVersion = true }
+
+// An old program fails on a key that it does not know, even if the key has its default value.
+func TestHeldVersionRefusesEveryNewKey(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		s := StartSystem(t, holdVersion)
+		plain, first := string(s.Opts.Policy), uint64(1)
+		followed := configs.NodePolicy{File: filepath.Join(t.TempDir(), "policy.yaml"), Follow: true}
+		post := func(path string, req any) string {
+			body, _ := json.Marshal(req)
+			return RootOf(s).Try("POST " + path + " " + string(body)).Body
+		}
+		keys := newKeys(reflect.TypeFor[configs.Policy](), nil)
+		Want(t, "some keys have the tag", len(keys) > 0, true)
+		for _, key := range keys {
+			doc := key.addTo(t, plain)
+			Write(t, followed.File, doc)
+			for way, answer := range map[string]string{
+				"apply": post("/v1/policy", adminapi.PolicyRequest{Document: doc}),
+				"trial": post("/v1/policy", adminapi.PolicyRequest{Document: doc, First: "test"}),
+				"edit":  post("/v1/policy/edit", adminapi.EditedDocument{Document: doc, Summary: "x", EditOptions: adminapi.EditOptions{Base: &first}}),
+				"file":  fmt.Sprint(s.PolicyFile.Reload(t.Context(), followed)),
+			} {
+				_, name, _ := strings.Cut(answer, "n1 holds a cluster version that does not know the key ")
+				if name, _, _ = strings.Cut(name, ":"); name == "id" || !strings.HasSuffix(strings.Join(key.path, "."), cmp.Or(name, "none")) {
+					t.Errorf("%s with %v: %s", way, key.path, answer)
+				}
+			}
+		}
+		RootOf(s).Expect(400, `POST /v1/accounts/test/settings {"settings":{"protocol":"smpp"}}`)
+		Want(t, "policy version", s.Store.Policy().Version, first)
+	})
+}
+
+func TestKeysInForceBlockNoOtherChange(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		var plain string
+		f := StartThree(t, holdVersion, func(o *node.Options) {
+			plain = string(o.Policy)
+			o.Policy = []byte("dialects: []\n" + plain)
+		})
+		s, _ := f.Leader()
+		doc := string(s.Store.Policy().Doc)
+		// The accounts have another key of that name.
+		PostPolicy(s, adminapi.PolicyRequest{Document: strings.Replace(doc, "binds: 5", "dialects: []", 1)}, http.StatusBadRequest)
+		f.Nodes[(slices.Index(f.Nodes, s)+1)%3].Stop()
+		PostPolicy(s, adminapi.PolicyRequest{Document: doc + "# applied\n"}, http.StatusOK)
+		ReloadWith(s, doc+"# followed\n", true)
+		Want(t, "policy version", s.Store.Policy().Version, uint64(3))
+		PostPolicy(s, adminapi.PolicyRequest{Document: plain}, http.StatusOK)
+		_, body := PostPolicy(s, adminapi.PolicyRequest{Version: 1}, http.StatusBadRequest)
+		Want(t, "the refusal of a rollback names the key: "+body, strings.Contains(body, "does not know the key dialects"), true)
+	})
+}
+
+func TestFollowedFileWaitsWhileTheVersionIsHeld(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		s := StartSystem(t, holdVersion, func(o *node.Options) { o.Node.Policy.Follow = true })
+		s.Opts.Policy = append([]byte("currency: CNY\n"), s.Opts.Policy...)
+		s.Restart()
+		Want(t, "policy version while it is held", s.Store.Policy().Version, uint64(1))
+		s.Opts.Cluster.HoldVersion = false
+		s.Restart()
+		Want(t, "policy version afterwards", s.Store.Policy().Version, uint64(2))
+		s.Eventually("the cluster version rises", func() bool { return s.Store.ClusterVersion() == store.Version })
+	})
+}
