@@ -47,19 +47,25 @@ type syncSchedule struct {
 
 // rejections is a period in which a provider account rejected templates or signatures. A whole
 // regular interval without any ends it.
-type rejections struct{ first, latest time.Time }
+type rejections struct {
+	latest   time.Time
+	interval time.Duration // from the last sync to the next early one
+}
 
-// needSync reports whether an early sync is due. The first is due immediately. Approved templates and
-// signatures are rejected too, so the interval then grows with the period's age at the last attempt.
-func (r rejections) needSync(lastSync, now time.Time, every time.Duration) bool {
-	switch {
-	case !r.latest.After(lastSync):
-		return false
-	case r.first.After(lastSync):
-		return true
+// needSync reports whether an early sync is due.
+func (r rejections) needSync(lastSync, now time.Time) bool {
+	return r.latest.After(lastSync) && now.Sub(lastSync) >= r.interval
+}
+
+// noteSync records an attempt to sync. Approved templates and signatures are rejected too, so each
+// attempt that follows a rejection doubles the interval.
+func (s *syncSchedule) noteSync(account string, now time.Time, every time.Duration) {
+	r := s.rejected[account]
+	if r.latest.After(s.tried[account]) {
+		r.interval = min(max(2*r.interval, rejectionSyncInterval), every)
+		s.rejected[account] = r
 	}
-	interval := min(lastSync.Sub(r.first)+rejectionSyncInterval, every)
-	return now.Sub(lastSync) >= interval
+	s.tried[account] = now
 }
 
 // NoteAnswer brings the next sync forward if a route's provider has rejected a template or signature.
@@ -95,7 +101,7 @@ func (a *Accounts) syncDue(ctx context.Context, pol *policy.Policy, s *syncSched
 	for _, account := range catalogAccounts(pol.Doc) {
 		if ctx.Err() == nil && a.isDue(pol, account, s) {
 			_ = a.syncAccount(ctx, pol.Doc, account) // It logs its error.
-			s.tried[account] = a.node.Steady()
+			s.noteSync(account, a.node.Steady(), pol.Doc.Sync.Every.Std())
 		}
 	}
 }
@@ -111,7 +117,7 @@ func (a *Accounts) takeRejections(pol *policy.Policy, s *syncSchedule) {
 		}
 		r := s.rejected[route.Account]
 		if now.Sub(r.latest) >= pol.Doc.Sync.Every.Std() {
-			r.first = now
+			r.interval = 0
 		}
 		r.latest = now
 		s.rejected[route.Account] = r
@@ -122,7 +128,7 @@ func (a *Accounts) takeRejections(pol *policy.Policy, s *syncSchedule) {
 func (a *Accounts) isDue(pol *policy.Policy, account string, s *syncSchedule) bool {
 	every := pol.Doc.Sync.Every.Std()
 	last, tried := s.tried[account]
-	if s.rejected[account].needSync(last, a.node.Steady(), every) {
+	if s.rejected[account].needSync(last, a.node.Steady()) {
 		return true
 	}
 	if pol.Missing[account] != nil {

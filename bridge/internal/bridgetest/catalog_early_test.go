@@ -106,6 +106,7 @@ func TestSyncsAfterRejectionsSlowDown(t *testing.T) {
 	}{
 		{"constant rejections", func(int) bool { return true }, []int{0, 1, 3, 7, 15, 25, 35}},
 		{"a rejection between syncs", func(m int) bool { return m <= 2 }, []int{0, 1, 3, 13, 23, 33}},
+		{"sparse rejections", func(m int) bool { return m == 0 || m == 9 || m == 12 }, []int{0, 9, 12, 22, 32}},
 		{"a second incident", func(m int) bool { return m < 8 || m == 20 || m == 21 }, []int{0, 1, 3, 7, 17, 20, 21, 31}},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
