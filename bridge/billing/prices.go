@@ -36,7 +36,10 @@ type firstMiss struct {
 }
 
 // A priceList holds the prices per SMS segment, by TemplateCode and by route name.
-type priceList struct{ templates, routes map[string]Amount }
+type priceList struct {
+	templates, routes map[string]Amount
+	formerCodes       map[string][]string // by the successor's code
+}
 
 // NewPrices returns the prices of the policies in s.
 func NewPrices(s *store.Store) *Prices {
@@ -48,9 +51,9 @@ func NewPrices(s *store.Store) *Prices {
 // that was current when the bridge accepted the message. The dry-run route, which sends
 // nothing, is free.
 //
-// The template of a long message, or a template's successor, is chosen only when the message is
-// sent, and may be newer than the given version. Cost then uses the first later version that has
-// the template.
+// The template of a long message is chosen only when the message is sent, and may be newer than
+// the given version. Cost then uses the first later version that has the template. A newer
+// successor has the price of the template that it replaces.
 //
 // The message journal can ask for a version that the store has not committed yet. Cost then
 // returns an error, and the caller must try again. If the version is permanently lost, for
@@ -61,6 +64,7 @@ func (p *Prices) Cost(version uint64, template, route string, segments int) (Amo
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	template = p.codeIn(version, template)
 	for v := max(version, 1); ; v++ {
 		list, err := p.list(v)
 		if errors.Is(err, store.ErrNotFound) && (v > version || p.lost(v)) {
@@ -73,6 +77,23 @@ func (p *Prices) Cost(version uint64, template, route string, segments int) (Amo
 			return cmp.Or(list.routes[route], price) * Amount(segments), nil
 		}
 	}
+}
+
+// codeIn returns the former code under which a policy version has a successor, or else the
+// given code. The caller holds p.mu.
+func (p *Prices) codeIn(version uint64, code string) string {
+	accepted, err := p.list(version)
+	_, hasCode := accepted.templates[code]
+	if err != nil || hasCode { // Cost handles the error.
+		return code
+	}
+	latest, _ := p.list(p.store.Policy().Version) // After an error, no former code is known.
+	for _, former := range latest.formerCodes[code] {
+		if _, hasFormer := accepted.templates[former]; hasFormer {
+			return former
+		}
+	}
+	return code
 }
 
 // lost reports whether a policy version is permanently missing. The version must have been
@@ -100,12 +121,15 @@ func (p *Prices) list(version uint64) (priceList, error) {
 	if err != nil {
 		return priceList{}, err
 	}
-	list := priceList{templates: map[string]Amount{}, routes: map[string]Amount{}}
+	list := priceList{templates: map[string]Amount{}, routes: map[string]Amount{}, formerCodes: map[string][]string{}}
 	for i := range doc.Routes {
 		list.routes[doc.Routes[i].Name] = AmountOf(doc.Routes[i].Cost)
 	}
 	for _, t := range doc.Templates {
 		list.templates[t.Code] = AmountOf(doc.Classes[t.Class].Cost)
+	}
+	for _, former := range doc.FormerTemplates {
+		list.formerCodes[former.Use] = append(list.formerCodes[former.Use], former.Code)
 	}
 	if len(p.lists) == cachedVersions {
 		clear(p.lists)

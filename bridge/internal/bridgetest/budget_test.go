@@ -241,6 +241,22 @@ func TestCostByPolicyVersion(t *testing.T) {
 	})
 }
 
+func TestMovedMessageKeepsThePriceOfItsAcceptance(t *testing.T) {
+	withBudget(t, "binds: 1", func(t *testing.T, r *rig, _ *esme) {
+		old := r.state.Store.Policy().Version
+		replaced := strings.NewReplacer("cost: 0.1", "cost: 0.045", "SMS_1", "SMS_9").Replace(pricedPolicy("binds: 1"))
+		r.putPolicy(replaced + "\nformer_templates: [{code: SMS_1, use: SMS_9}]\n")
+		pass(time.Second)
+		prices := billing.NewPrices(r.state.Store)
+		for version, want := range map[uint64]string{old: "0.30", old + 1: "0.135"} {
+			got, err := prices.Cost(version, "SMS_9", "main", 3)
+			if err != nil || got.String() != want {
+				t.Errorf("cost in version %d = %v, error = %v; want %s", version, got, err, want)
+			}
+		}
+	})
+}
+
 func TestOnlyAlibabaCloudsMainlandFailuresAreFree(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		const doc = `
