@@ -3,6 +3,8 @@ package console
 import (
 	"cmp"
 	"net/http"
+	"net/url"
+	"slices"
 	"time"
 
 	"smppbridge/cmd/internal/adminapi"
@@ -25,11 +27,13 @@ func templateResendPage(r *request) error {
 	if err != nil {
 		return err
 	}
-	if r.caller.IsLimited() { // Another account's template does not exist for this user.
-		_, err := adminapi.GetTemplate.Call(r.Context(), shared{r, statusInterval}, adminapi.Empty{}, nil, q.Template)
-		if statusOf(err) == http.StatusNotFound {
-			return r.refuse(http.StatusNotFound, "template.unknown", q.Template)
-		}
+	list, err := adminapi.ListTemplates.Call(r.Context(), r, adminapi.Empty{}, nil)
+	if err != nil {
+		return err
+	}
+	codes := codesOfTemplate(list.Templates, q.Template)
+	if len(codes) == 0 && r.caller.IsLimited() { // Another account's template does not exist for this user.
+		return r.refuse(http.StatusNotFound, "template.unknown", q.Template)
 	}
 	q.DryRun = true
 	answer, err := adminapi.ResendMessages.Call(r.Context(), r, q, nil)
@@ -45,7 +49,45 @@ func templateResendPage(r *request) error {
 			Hidden: map[string]string{"since": v.Since, "err": v.Err, "ended_by": answer.EndedBy.UTC().Format(time.RFC3339Nano)},
 		}
 	}
+	others, err := r.resendLinksOfOtherCodes(q, codes)
+	if err != nil {
+		return err
+	}
+	v.Verdict.Links = append(v.Verdict.Links, others...)
 	return r.render(page{Template: "template_resend.html", Title: v.Verdict.Sentence, View: v})
+}
+
+// codesOfTemplate returns the current and former codes of the template that has one of them.
+func codesOfTemplate(templates []adminapi.Template, code string) []string {
+	for _, t := range templates {
+		codes := append([]string{t.Code}, t.Replaces...)
+		if slices.Contains(codes, code) {
+			return codes
+		}
+	}
+	return nil
+}
+
+// resendLinksOfOtherCodes leads to the failures that the dry run q omits. A message that failed
+// before a replacement keeps the former code, which has no page of its own.
+func (r *request) resendLinksOfOtherCodes(q adminapi.AgainRequest, codes []string) (links []link, err error) {
+	query := url.Values{"since": {filterTime(q.Since)}, "err": {q.Err}}
+	for _, code := range codes {
+		if code == q.Template {
+			continue
+		}
+		other := q
+		other.Template = code
+		answer, err := adminapi.ResendMessages.Call(r.Context(), r, other, nil)
+		if err != nil {
+			return nil, err
+		}
+		if answer.Count > 0 {
+			label := r.t("template.resend.other_code", code, answer.Count)
+			links = append(links, link{Label: label, URL: templateURL(code) + "/resend?" + query.Encode()})
+		}
+	}
+	return links, nil
 }
 
 // resendForTemplate resends an SMS template's failed messages. Repeating the request is safe,
