@@ -8,6 +8,7 @@ import (
 	"unicode/utf16"
 
 	"smppbridge/bridge/internal/fault"
+	"smppbridge/bridge/provider"
 	"smppbridge/configs"
 	"smppbridge/smpp"
 	"smppbridge/store"
@@ -182,4 +183,28 @@ func TestSignature(t *testing.T) {
 			}
 		}
 	}, func(r *Route) { r.SMPP.Signature, r.SMPP.SourceAddr = configs.SignatureFront, "SUTONG" })
+}
+
+// A change of the route ends its bind, but not before a started message has ended.
+func TestSlowPartsOutlastARouteChange(t *testing.T) {
+	inRig(t, func(t *testing.T, r *rig) {
+		const parts = 15
+		pass(time.Second)
+		answers := make(chan provider.Answer, 1)
+		go func() { answers <- r.submit("o", strings.Repeat("a", 153*parts)) }()
+		pass(time.Second / 2)
+		faster := r.route
+		faster.QPS = 5
+		if err := r.SetRoutes([]Route{faster}); err != nil {
+			t.Fatal(err)
+		}
+		a := <-answers
+		if got := len(r.centre.got()); a.Kind != store.OutcomeAccepted || got != parts {
+			t.Errorf("answer = %+v after %d parts, want accepted after %d", a, got, parts)
+		}
+		pass(time.Second)
+		if n := r.centre.count(smpp.UnbindID); n != 1 {
+			t.Errorf("%d unbinds, want 1", n)
+		}
+	}, func(r *Route) { r.QPS = 1 })
 }

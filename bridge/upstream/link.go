@@ -140,15 +140,13 @@ func (l *link) keepAlive(now time.Time) error {
 	return nil
 }
 
-// unbind waits for calls in flight, unbinds (SMPP 3.4, 4.2) and closes the connection.
+// unbind waits for calls in flight, unbinds (SMPP 3.4, 4.2) and closes the connection. Each call
+// ends by its own deadline, which depends on its number of parts.
 func (l *link) unbind() {
-	waiting := time.NewTimer(l.r.Timeout + partsTimeout)
-	defer waiting.Stop()
 	if l.drain() > 0 {
 		select {
 		case <-l.idle:
 		case <-l.ended:
-		case <-waiting.C:
 		}
 	}
 	l.exchange(new(smpp.Unbind), request{within: unbindTimeout})
