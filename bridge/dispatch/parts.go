@@ -17,9 +17,18 @@ import (
 type partsLoad struct {
 	throttled int // calls in flight of which the SMSC has throttled a later part
 
+	qps     int       // the route's setting, under which the debt arose
 	debt    float64   // the submit_sm that were planned ahead of the route's rate
 	maxDebt float64   // the debt up to which a call may start
 	paidAt  time.Time // when the debt was last reduced
+}
+
+// useQPS drops the debt if the setting has changed. A lower rate could take minutes to pay it.
+func (l *partsLoad) useQPS(qps int) {
+	if qps != l.qps {
+		l.qps = qps
+		l.debt = 0
+	}
 }
 
 // startRound reduces the debt at the route's current rate. It returns how long the debt still

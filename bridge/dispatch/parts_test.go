@@ -174,6 +174,22 @@ func TestUnsentPartsHoldNoRoute(t *testing.T) {
 	}
 }
 
+// What took a tenth of a second at the default qps would hold the route for over a minute.
+func TestLowerQPSInheritsNoHold(t *testing.T) {
+	inRigWith(t, "1000 to 1", fmt.Sprintf(partsPolicy, "qps: 1000"), func(t *testing.T, r *rig) {
+		(&partsRig{rig: r}).notices(lengths(10, 10)...)
+		r.routes.startRound(r.current.Load(), r.loadPauses())
+		r.planRound(64)
+		if !r.stateOf("carrier").parts.holdsRoute() {
+			t.Fatal("the list does not hold the route")
+		}
+		r.route("carrier").QPS = 1
+		if c := r.routes.startRound(r.current.Load(), r.loadPauses()); c.room == 0 {
+			t.Errorf("the route is held for %v after the change", r.routes.partsWait)
+		}
+	})
+}
+
 // The leader must not take a slow message for the remains of a crash.
 func TestSlowPartsAreNotUncertain(t *testing.T) {
 	inPartsRig(t, "twenty parts", "qps: 1", unlimited, func(t *testing.T, r *partsRig) {

@@ -139,7 +139,9 @@ func (s *routeStates) startRound(pol *policy.Policy, paused *policy.Pauses) (c c
 			s.logCircuit(r.Name, x)
 		}
 		x.caution.startRound(&x.circuit, steady)
-		if hold := x.parts.startRound(x.rate.now(r.QPS, steady), steady); hold > 0 {
+		x.parts.useQPS(r.QPS)
+		hold := x.parts.startRound(x.rate.now(r.QPS, steady), steady)
+		if hold > 0 {
 			s.partsWait = min(cmp.Or(s.partsWait, hold), hold)
 		}
 		x.failingBackups = s.findFailingBackups(x)
