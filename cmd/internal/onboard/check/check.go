@@ -219,7 +219,8 @@ func countValues(d *drafts.Draft, v drafts.Variable) (n int, few bool) {
 // pipe their answers in order, so adding or removing a warning must not change the result.
 func NeedsReview(d *drafts.Draft, fs Findings) bool {
 	for _, v := range d.UsedVariables() {
-		oneWeekday := len(v.Values) == 1 && !strings.ContainsAny(v.Values[0], "0123456789") && !calendar.BeginsWithYear(v.Values[0])
+		isOneWord := len(v.Values) == 1 && !strings.ContainsAny(v.Values[0], "0123456789")
+		oneWeekday := isOneWord && strings.HasPrefix(v.Name, "time")
 		if _, few := countValues(d, v); few && !oneWeekday && !strings.HasPrefix(v.Name, drafts.DateName) {
 			return true
 		}

@@ -68,6 +68,17 @@ func TestPeriodIsNotAdvisedAsFixedText(t *testing.T) {
 	}
 }
 
+// The review has never asked about one time without digits, even if it begins with a year.
+func TestReviewSkipsOneTimeInWords(t *testing.T) {
+	for _, value := range []string{"周三", "二〇二六年"} {
+		d := &drafts.Draft{Class: drafts.Notice, Text: "账期${time}：您的燃气费尚未缴纳。", Texts: 50,
+			Variables: []drafts.Variable{{Name: "time", Values: []string{value}}}}
+		if found := Draft(d); NeedsReview(d, found) {
+			t.Errorf("value %s with the findings %v: the review asks, which would shift a script's answers", value, found)
+		}
+	}
+}
+
 func TestDraftsAreComparedDespiteAnInvalidOne(t *testing.T) {
 	var list []*drafts.Draft
 	for i, text := range []string{"${", "您的订单${a}，已发货", "您的订单${a}已发货"} {
