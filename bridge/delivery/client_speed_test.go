@@ -212,6 +212,39 @@ func TestResponseTimesUpToTheTimeout(t *testing.T) {
 	}
 }
 
+func TestPauseOfFourSecondsCausesNoRepeats(t *testing.T) {
+	t.Parallel()
+	inRig(t, func(t *testing.T, r *rig) {
+		r.queue("any", 200)
+		e := r.receiveWith(oneAtATime(150*ms).except(func(n int) bool { return n == 50 }, oneAtATime(4*time.Second)))
+		defer e.close()
+		pass(40 * time.Second)
+		if got, repeats := e.count(); got != 200 || repeats > 0 {
+			t.Errorf("%d receipts and %d repeats, want 200 and 0", got, repeats)
+		}
+	})
+}
+
+// Single receipts before the list stagger the responses, so the bind is never silent for long.
+func TestStaggeredSlowResponsesRaiseTheWindow(t *testing.T) {
+	t.Parallel()
+	const single, list = 10, 400
+	inRig(t, func(t *testing.T, r *rig) {
+		from := store.Origin{Node: r.node.ID}
+		e := r.receiveWith(inParallel(4500 * ms))
+		defer e.close()
+		for range single {
+			r.queueFrom(from, "any", 1)
+			pass(1600 * ms)
+		}
+		r.queueFrom(from, "any", list)
+		pass(time.Minute)
+		if got, repeats := e.count(); got != single+list || repeats > 0 {
+			t.Errorf("%d receipts and %d repeats, want %d and 0", got, repeats, single+list)
+		}
+	})
+}
+
 // The deliver_sm that wait in another bind say nothing about the speed of this one.
 func TestPlaceCountsOnlyItsOwnBind(t *testing.T) {
 	t.Parallel()

@@ -10,10 +10,12 @@ const (
 	// same connection waits as long, and client libraries give up after two seconds.
 	maxQueueDelay = time.Second
 	// The window is lifted after this much silence, before and after a bind's first response. The
-	// second value outlasts a client's usual pauses. It must be below minWindow times maxQueueDelay,
-	// because slower responses leave no room for a fifth place, so only silence can raise the window.
+	// second value outlasts a client's usual pauses, but not the default response timeout.
 	firstSilence = time.Second
-	laterSilence = 3500 * time.Millisecond
+	laterSilence = 5 * time.Second
+	// slowResponse is just below minWindow times maxQueueDelay. Slower responses leave no room for a
+	// fifth place, so the window needs other evidence: this much silence, or no sign of a queue.
+	slowResponse = 3500 * time.Millisecond
 )
 
 // A window limits a bind's deliver_sm in flight to the number that the client responds to within
@@ -25,6 +27,7 @@ const (
 type window struct {
 	size        int           // values below minWindow mean minWindow
 	baseline    time.Duration // the response time without a queue
+	alone       time.Duration // the response time of place 1, or 0 if a later response has queued
 	responded   bool
 	silentSince time.Time // the last response, or a later deliver_sm to the idle bind
 }
@@ -36,10 +39,13 @@ func (w *window) hasRoom(inFlight int, now time.Time) bool {
 		return true
 	}
 	silence := now.Sub(w.silentSince)
-	if w.responded {
-		return silence > laterSilence
+	switch {
+	case !w.responded:
+		return silence > firstSilence
+	case w.baseline > slowResponse:
+		return silence > slowResponse
 	}
-	return silence > firstSilence
+	return silence > laterSilence
 }
 
 // noteSent records a deliver_sm.
@@ -59,12 +65,20 @@ func (w *window) noteResponse(place int, took time.Duration, now time.Time) {
 	}
 	w.responded = true
 	w.silentSince = now
+	if place == 1 {
+		w.alone = took
+	} else if took > w.alone+maxQueueDelay {
+		w.alone = 0
+	}
 
 	target := w.baseline + maxQueueDelay
 	capacity := int(time.Duration(place) * target / max(took, time.Millisecond))
 	if took > target {
 		w.size = capacity
 		return
+	}
+	if isSlowButParallel := place == minWindow && w.alone > slowResponse; isSlowButParallel {
+		capacity = maxGrowth * place
 	}
 	w.size = max(w.size, min(capacity, maxGrowth*place))
 }

@@ -53,7 +53,29 @@ func TestSilenceLiftsTheWindow(t *testing.T) {
 	w.noteSent(2, start.Add(500*ms))
 	expectLiftedAt(time.Second)
 	w.noteResponse(1, 2*time.Second, start.Add(2*time.Second))
-	expectLiftedAt(5500 * ms)
+	expectLiftedAt(7 * time.Second)
 	w.noteSent(1, start.Add(time.Hour))
-	expectLiftedAt(time.Hour + 3500*ms)
+	expectLiftedAt(time.Hour + 5*time.Second)
+	w.noteResponse(1, 4500*ms, start.Add(time.Hour+4500*ms))
+	expectLiftedAt(time.Hour + 8*time.Second)
+}
+
+func TestSlowClientWithoutAQueueGetsMorePlaces(t *testing.T) {
+	for _, tt := range []struct {
+		name string
+		took []time.Duration // by place
+		want bool
+	}{
+		{"parallel", []time.Duration{4500 * ms, 4500 * ms, 4500 * ms, 4500 * ms}, true},
+		{"serial", []time.Duration{4000 * ms, 5000 * ms, 6000 * ms, 7000 * ms}, false},
+	} {
+		var w window
+		now := time.Now()
+		for i, took := range tt.took {
+			w.noteResponse(i+1, took, now)
+		}
+		if got := w.hasRoom(minWindow, now); got != tt.want {
+			t.Errorf("%s: room for a fifth place: %t, want %t", tt.name, got, tt.want)
+		}
+	}
 }
