@@ -10,7 +10,7 @@ import (
 //
 //	flags                  2 bytes, 3 with hasMore
 //	PolicyVersion, Account
-//	Segment, SendAt, Expires, AnswerBy, Digest and DedupeFor, PartsTimeout and RefusedPart, Resends, AvoidCompany   each only if its flag is set
+//	Segment, SendAt, Expires, AnswerBy, Digest (see exactDigestMark) and DedupeFor, PartsTimeout and RefusedPart, Resends, AvoidCompany   each only if its flag is set
 //	Params, Text           only if hasTexts is set; absent after the texts are erased
 //	the rest
 //
