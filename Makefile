@@ -144,7 +144,7 @@ setup-test: build
 
 monitoring-test: build $(LIQUID)
 	$(GO) test -count=1 -v -parallel 5 -exec $(abspath cmd/internal/e2e/monitoringtest/run.sh) ./cmd/internal/e2e/monitoringtest -bin $(abspath $(BIN)) -liquid $(abspath $(LIQUID)) $(TESTFLAGS)
-	$(GOTEST) -count=1 $(NODETEST)/operationtest -run TestHealthySite -promtool promtool $(TESTFLAGS)
+	$(GOTEST) -count=1 $(NODETEST)/volumetest -run TestHealthySite -promtool promtool $(TESTFLAGS)
 
 $(LIQUID):
 	npm install --prefix $(BIN)/liquid-$(LIQUID_VERSION) --no-save --ignore-scripts --no-audit --no-fund liquidjs@$(LIQUID_VERSION)

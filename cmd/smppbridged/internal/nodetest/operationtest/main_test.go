@@ -1,4 +1,4 @@
-// Package operationtest tests whole nodes: start and stop, clusters, clocks, monitoring, and high volume.
+// Package operationtest tests whole nodes: start and stop, clusters, clocks, and monitoring.
 package operationtest
 
 import (

@@ -1,4 +1,4 @@
-package operationtest
+package volumetest
 
 import (
 	"fmt"
