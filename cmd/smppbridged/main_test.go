@@ -17,7 +17,8 @@ func TestOnlyPackageHTTPServerBuildsServers(t *testing.T) {
 	t.Parallel()
 	server := regexp.MustCompile(`[^*]http\.Server\{|new\(http\.Server\)|http\.(ListenAnd)?Serve(TLS)?\(`)
 	err := filepath.WalkDir(".", func(path string, _ fs.DirEntry, err error) error {
-		if err != nil || !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go") || filepath.Dir(path) == "internal/httpserver" {
+		isTestCode := strings.HasSuffix(path, "_test.go") || filepath.Dir(path) == "internal/nodetest"
+		if err != nil || !strings.HasSuffix(path, ".go") || isTestCode || filepath.Dir(path) == "internal/httpserver" {
 			return err
 		}
 		source, err := os.ReadFile(path)
