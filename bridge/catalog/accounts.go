@@ -40,7 +40,10 @@ type Accounts struct {
 	known   atomic.Pointer[knownCatalogs]
 
 	refreshing sync.Mutex // keeps operators' requests within the API's rate limit
-	rejecting  sync.Map   // the names of the routes that NoteAnswer has noted since Sync last looked
+
+	// rejecting holds the names of the routes that NoteAnswer has noted since Sync last looked.
+	// It is a pointer, because Accounts was released as a comparable type.
+	rejecting *sync.Map
 }
 
 // knownCatalogs holds the catalogs that this node has read from its store. It is immutable, and
@@ -56,7 +59,7 @@ type knownCatalogs struct {
 // NewAccounts returns an Accounts value that has no catalogs yet. A nil source disables the
 // sync. The metrics registerer can be nil.
 func NewAccounts(node *state.Node, source provider.CatalogSource, reg prometheus.Registerer) *Accounts {
-	a := &Accounts{node: node, source: source, metrics: newSyncMetrics(reg)}
+	a := &Accounts{node: node, source: source, metrics: newSyncMetrics(reg), rejecting: new(sync.Map)}
 	a.known.Store(&knownCatalogs{})
 	return a
 }
