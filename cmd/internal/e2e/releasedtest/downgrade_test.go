@@ -40,7 +40,7 @@ func TestGoBackWithHeldVersion(t *testing.T) {
 				n.editConfig("cluster: {", "cluster: {"+key+", ")
 			}
 			s.roll(nodes, held)
-			if old.version < workingTree().version {
+			if old.version < newestKeyVersion {
 				s.wantNewKeyRefused()
 			}
 			s.applyPolicy(s.policy + "# changed by the new release\n")
@@ -230,9 +230,15 @@ func (n *node) applyPolicy(policy string) {
 	n.smppctl("policy", "apply", n.path("changed.yaml"), "--yes")
 }
 
+// newestKey is the policy key with the highest cluster version. Not every version adds one.
+const (
+	newestKey        = "former_templates: []\n"
+	newestKeyVersion = 11
+)
+
 func (s *stored) wantNewKeyRefused() {
 	s.t.Helper()
-	daemontest.WriteFile(s.t, s.path("changed.yaml"), s.policy+"former_templates: []\n")
+	daemontest.WriteFile(s.t, s.path("changed.yaml"), s.policy+newestKey)
 	out, err := s.build.command("smppctl", "policy", "apply", s.path("changed.yaml"), "--yes", "--http", s.http).CombinedOutput()
 	if err == nil || !strings.Contains(string(out), "cluster.hold_version") {
 		s.t.Fatalf("policy apply with a new key ended with %v, want a refusal that names cluster.hold_version:\n%s", err, out)
