@@ -111,6 +111,7 @@ func TestSymptomsFindTheirPages(t *testing.T) {
 			"rotate AccessKey": "providers", "AccessKey rotation": "providers", "rotating passwords": "daily", "restoring a backup": "recovery",
 			"disk full": "runbook", "node does not start": "support", "SMS didn't arrive": "support", "can't connect": "support",
 			"how do I rotate the AccessKey?": "providers", "forgot password": "access", "messages stuck": "support",
+			"out of memory": "support", "change port": "node",
 		},
 		"zh": {
 			"收不到短信": "support", "短信没收到": "support", "没有回执": "support", "收不到回执": "support",
@@ -119,7 +120,7 @@ func TestSymptomsFindTheirPages(t *testing.T) {
 			"乱码": "smpp", "问号": "support", "长短信被截断": "support", "限流": "daily",
 			"更换AccessKey": "providers", "轮换AccessKey": "providers", "更换密码": "daily", "从备份恢复": "recovery",
 			"磁盘满了": "support", "无法启动": "support", "短信发不出去": "support", "收到两条": "support",
-			"怎么备份": "daily", "重置密码": "access",
+			"怎么备份": "daily", "重置密码": "access", "内存不足": "support", "添加节点": "cluster", "修改端口": "node",
 		},
 	} {
 		for query, want := range queries {
