@@ -185,10 +185,15 @@ func calls(file *ast.File, function string) bool {
 	return false
 }
 
+// isTestCode includes the harness of the node tests, whose phrases could hide a change of the product's.
+func isTestCode(path string) bool {
+	return strings.HasSuffix(path, "_test.go") || strings.Contains(path, "/nodetest/")
+}
+
 func parseSources(t *testing.T, positions *token.FileSet, pattern string) (files []*ast.File) {
 	names, _ := filepath.Glob("../../../" + pattern) // The patterns are valid.
 	for _, name := range names {
-		if strings.HasSuffix(name, "_test.go") {
+		if isTestCode(name) {
 			continue
 		}
 		file, err := parser.ParseFile(positions, name, nil, parser.SkipObjectResolution)

@@ -5,7 +5,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 	"testing"
 )
 
@@ -15,7 +14,7 @@ func TestTranslatedErrorPhrasesExistInTheSource(t *testing.T) {
 	for _, dir := range []string{"bridge", "bridge/*", "bridge/httpapi/access", "bridge/httpapi/internal/*", "cmd/internal/*", "cmd/smppbridged/internal/*", "store/journal", "smpp/smpptrace", "smpp", "store", "cluster", "configs"} {
 		names, _ := filepath.Glob("../../../" + dir + "/*.go")
 		for _, name := range names {
-			if strings.HasSuffix(name, "_test.go") {
+			if isTestCode(name) {
 				continue
 			}
 			text, _ := os.ReadFile(name)
