@@ -16,7 +16,7 @@
 //
 //	run.go, dev*.go, recover*.go  the three commands
 //	internal/node                 the node that run and dev start; read it first
-//	internal/nodetest             the tests of whole nodes
+//	internal/nodetest             the tests of whole nodes, and their harness
 package main
 
 import (

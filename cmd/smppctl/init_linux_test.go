@@ -53,9 +53,9 @@ func initArgsFor(t *testing.T, provider http.Handler, secret string) (args []str
 	return []string{"init", "--dir", dir, "--key-file", key, "--endpoint", api.Listener.Addr().String(), "--plain", "--listen", daemontest.FreeAddr(t)}, dir
 }
 
-// The volume tests of package volumetest cannot run init, so they use a copy of its policy.
+// The volume tests in nodetest cannot run init, so they use a copy of its policy.
 func TestInitWritesTheMeasuredPolicy(t *testing.T) {
-	const copyPath = "../smppbridged/internal/nodetest/volumetest/testdata/init_policy.yaml"
+	const copyPath = "../smppbridged/internal/nodetest/testdata/init_policy.yaml"
 	cfg := aliyunsim.DevConfig()
 	cfg.Accounts[0].Keys[0].ID = "LTAI5tKey"
 	sim, err := aliyunsim.New(cfg)

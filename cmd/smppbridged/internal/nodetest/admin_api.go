@@ -10,6 +10,7 @@ import (
 	"smppbridge/cmd/internal/adminapi"
 )
 
+// ProblemsFor returns the open problems that the user may see.
 func ProblemsFor(c UserClient) (list adminapi.Problems) {
 	_ = json.Unmarshal([]byte(c.Expect(200, "GET /v1/problems").Body), &list) // Expect reports a failure.
 	return list
@@ -74,6 +75,7 @@ func (s *System) Gauge(name string) float64 {
 	return 0
 }
 
+// AdminRequest returns the status and body of a request to the admin listener.
 func (s *System) AdminRequest(method, target, body string) (int, string) {
 	return Request(s.T, method, "http://"+s.HTTPAddr.String()+target, body)
 }
@@ -114,6 +116,7 @@ func AwaitSteps(s *System, id, steps string) (m adminapi.Message) {
 	return m
 }
 
+// AwaitProblem waits for a problem with this full name, about any object.
 func (s *System) AwaitProblem(name string) {
 	s.T.Helper()
 	s.Eventually(name+" is listed", func() bool {
@@ -135,10 +138,12 @@ func (s *System) MustRequest(method, path, body string, want int, into any) {
 	}
 }
 
+// ListsProblem reports whether the object has a problem. The name lacks the prefix "Smppbridge".
 func ListsProblem(list adminapi.Problems, name, object string) bool {
 	return slices.ContainsFunc(list.Problems, func(p adminapi.Problem) bool { return p.Name == "Smppbridge"+name && p.Object == object })
 }
 
+// AwaitProblem waits until [ListsProblem] is true for the node's problems.
 func AwaitProblem(s *System, name, object string) {
 	s.T.Helper()
 	s.Eventually("the problem "+name+" "+object, func() bool { return ListsProblem(Decoded[adminapi.Problems](s, "/v1/problems"), name, object) })

@@ -14,10 +14,13 @@ import (
 // A SettableClock runs at an offset from the machine's clock.
 type SettableClock struct{ offset atomic.Int64 }
 
+// Set replaces the clock's offset.
 func (c *SettableClock) Set(d time.Duration) { c.offset.Store(int64(d)) }
 
+// Now returns the current time plus the offset.
 func (c *SettableClock) Now() time.Time { return time.Now().Add(time.Duration(c.offset.Load())) }
 
+// Option makes a node use the clock.
 func (c *SettableClock) Option(o *node.Options) { o.Now = c.Now }
 
 // A DatedAPI wraps the SMS API simulator and sets the HTTP Date header from an adjustable
@@ -30,6 +33,7 @@ type DatedAPI struct {
 	Hold chan func() // holds an optional function that runs before the next SendSms call
 }
 
+// NewDatedAPI serves the API until the test ends.
 func NewDatedAPI(t *testing.T) *DatedAPI {
 	a := &DatedAPI{Hold: make(chan func(), 1)}
 	a.Sim, _ = NewSimulator(t)
@@ -48,6 +52,7 @@ func NewDatedAPI(t *testing.T) *DatedAPI {
 	return a
 }
 
+// StartNode runs a node that calls the API, until the test ends.
 func (a *DatedAPI) StartNode(t *testing.T, change ...func(*node.Options)) *System {
 	s := NewSystem(t, a.Sim, a.Addr, change...)
 	s.Start()
@@ -55,6 +60,7 @@ func (a *DatedAPI) StartNode(t *testing.T, change ...func(*node.Options)) *Syste
 	return s
 }
 
+// ScheduledIn sets a submit's schedule_delivery_time to d from now.
 func ScheduledIn(d time.Duration) func(*smpp.SubmitSM) {
 	return func(m *smpp.SubmitSM) { m.ScheduleDeliveryTime = smpp.FormatTime(time.Now().Add(d)) }
 }

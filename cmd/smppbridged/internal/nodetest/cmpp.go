@@ -12,6 +12,7 @@ import (
 	"smppbridge/cmd/smppbridged/internal/node"
 )
 
+// CMPPSecret is the shared secret of the accounts of [StartCMPP].
 const CMPPSecret = "888888"
 
 // CMPPAccounts opens the CMPP port and adds accounts, each given as its system_id and more keys.
@@ -24,6 +25,7 @@ func CMPPAccounts(accounts ...string) func(*node.Options) {
 	}
 }
 
+// StartCMPP starts a node with [CMPPAccounts], and sets their secrets.
 func StartCMPP(t *testing.T, accounts []string, change ...func(*node.Options)) *System {
 	s := StartSystem(t, append(change, CMPPAccounts(accounts...))...)
 	for _, a := range accounts {
@@ -33,6 +35,7 @@ func StartCMPP(t *testing.T, accounts []string, change ...func(*node.Options)) *
 	return s
 }
 
+// SetSecret sets an account's CMPP secret with the given request body.
 func (s *System) SetSecret(account, body string) {
 	s.T.Helper()
 	s.MustRequest(http.MethodPut, "/v1/accounts/"+account+"/cmpp-secret", body, http.StatusOK, nil)
@@ -57,6 +60,7 @@ type CMPPClient struct {
 	Texts   []cmpp.Deliver
 }
 
+// DialCMPP connects without logging in.
 func DialCMPP(t *testing.T, addr string, v cmpp.Version) *CMPPClient {
 	t.Helper()
 	conn, err := Dial("tcp", addr)
@@ -68,6 +72,7 @@ func DialCMPP(t *testing.T, addr string, v cmpp.Version) *CMPPClient {
 	return &CMPPClient{Client: cmpp.NewClient(conn, v), T: t}
 }
 
+// Login returns a CMPP client that is logged in with [CMPPSecret].
 func (s *System) Login(v cmpp.Version, account string) *CMPPClient {
 	s.T.Helper()
 	c := DialCMPP(s.T, s.CMPPAddr.String(), v)
@@ -75,6 +80,7 @@ func (s *System) Login(v cmpp.Version, account string) *CMPPClient {
 	return c
 }
 
+// Must ends the test if err is not nil.
 func (c *CMPPClient) Must(err error) {
 	c.T.Helper()
 	if err != nil {
@@ -92,6 +98,7 @@ func (c *CMPPClient) Exchange(pdu []byte) (cmpp.Header, []byte) {
 	return h, body
 }
 
+// PDU encodes a PDU in the client's protocol version.
 func (c *CMPPClient) PDU(id cmpp.Command, body cmpp.Body) []byte {
 	return cmpp.Append(nil, c.Version, cmpp.Header{Command: id}, body)
 }
@@ -108,6 +115,7 @@ func (c *CMPPClient) Take() (*cmpp.Response, error) {
 	return resp, err
 }
 
+// Until reads PDUs until done reports true.
 func (c *CMPPClient) Until(done func() bool) {
 	c.T.Helper()
 	for !done() {
@@ -116,6 +124,7 @@ func (c *CMPPClient) Until(done func() bool) {
 	}
 }
 
+// Submit sends a SUBMIT and returns the next response.
 func (c *CMPPClient) Submit(m cmpp.Body) cmpp.Response {
 	c.T.Helper()
 	_, err := c.Request(cmpp.SubmitID, m)
@@ -127,6 +136,7 @@ func (c *CMPPClient) Submit(m cmpp.Body) cmpp.Response {
 	return *resp
 }
 
+// Accepts submits m and returns its Msg_Id. A refusal ends the test.
 func (c *CMPPClient) Accepts(m cmpp.Body) cmpp.MsgID {
 	c.T.Helper()
 	resp := c.Submit(m)
@@ -153,10 +163,12 @@ func (c *CMPPClient) Report(id cmpp.MsgID, position int, phone string) *cmpp.Rep
 	return c.Reports[i].Report
 }
 
+// CMPPSubmit returns a SUBMIT that requests receipts.
 func CMPPSubmit(text string, to ...string) *cmpp.Submit {
 	return &cmpp.Submit{Registered: 1, Source: "10690000", Numbers: to, Text: text}
 }
 
+// CMPPNumbers returns n consecutive phone numbers with the prefix.
 func CMPPNumbers(prefix string, n int) (list []string) {
 	for i := range n {
 		list = append(list, fmt.Sprintf("%s%0*d", prefix, 11-len(prefix), i))

@@ -116,6 +116,7 @@ func (p BrowsedPage) LeadsTo(location string) string {
 	return strings.Join(pairs, "; ")
 }
 
+// UploadPath and TextsPath take the past messages of the account "otp", in the admin API and the console.
 const UploadPath, TextsPath = "/v1/accounts/otp/upload", "/accounts/otp/texts"
 
 // Upload posts the console's form with a file, which may be empty, and names and values of other fields.

@@ -32,6 +32,7 @@ const testDialects = `dialects:
   - {name: key, path: /api/v2/send, account: old, fields: {password: apikey}, answer: {ok: OK}}
 `
 
+// AddDialects adds the tests' HTTP dialects to a node's policy.
 func AddDialects(o *node.Options) { o.Policy = append(o.Policy, testDialects...) }
 
 // CallDialect returns the status and the body. It replaces PW by the password.
@@ -94,6 +95,7 @@ type Application struct {
 	Account, Password string
 }
 
+// NewApplication returns an HTTP client of the account, with [Password].
 func NewApplication(s *System, account string) Application {
 	return Application{s.T, s, account, Password}
 }
@@ -171,16 +173,19 @@ func validateExchange(request string, resp *http.Response, response []byte) erro
 	return cmp.Or(err, v.Response(resp, response))
 }
 
+// Send submits a message.
 func (a Application) Send(body string, headers ...string) SMSResponse {
 	a.T.Helper()
 	return a.Call(http.MethodPost, SMSSend, body, headers...)
 }
 
+// Get requests a message's status.
 func (a Application) Get(id string) SMSResponse {
 	a.T.Helper()
 	return a.Call(http.MethodGet, SMSMessages+id, "")
 }
 
+// Cancel requests that a message is not sent.
 func (a Application) Cancel(id string) SMSResponse {
 	a.T.Helper()
 	return a.Call(http.MethodDelete, SMSMessages+id, "")
@@ -242,6 +247,7 @@ func PhoneList(n int) string {
 	return strings.Join(list, ",")
 }
 
+// SMSWithRef is the body of a submit that has an idempotency key.
 const SMSWithRef = `{"phone":"13800138000","content":"private","ref":"private-1"}`
 
 // StartFailing starts a node and makes the given number of calls to the provider fail. It

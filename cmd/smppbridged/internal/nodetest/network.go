@@ -11,12 +11,10 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"path/filepath"
-	"strings"
 	"testing"
 	"time"
 
 	"smppbridge/bridge/aliyun/aliyunsim"
-	"smppbridge/cluster/testdata/memnet"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/daemontest"
 	"smppbridge/cmd/internal/nodefiles"
@@ -80,6 +78,7 @@ type unixConn struct{ net.Conn }
 func (unixConn) LocalAddr() net.Addr  { return &net.UnixAddr{Net: "unix", Name: adminapi.SocketName} }
 func (unixConn) RemoteAddr() net.Addr { return &net.UnixAddr{Net: "unix", Name: "@"} }
 
+// DialContext connects on the bubble's network, or in real time to a real socket.
 func DialContext(ctx context.Context, network, addr string) (net.Conn, error) {
 	b := CurrentBubble.Load()
 	if b == nil {
@@ -91,6 +90,7 @@ func DialContext(ctx context.Context, network, addr string) (net.Conn, error) {
 	return b.Local.Dial(ctx, "tcp", addr)
 }
 
+// Dial is [DialContext] without a context.
 func Dial(network, addr string) (net.Conn, error) {
 	return DialContext(context.Background(), network, addr)
 }
@@ -109,6 +109,7 @@ func DialTLS(addr string, config *tls.Config) (*tls.Conn, error) {
 	return conn, nil
 }
 
+// DialESME connects an SMPP client without binding.
 func DialESME(t *testing.T, addr string) *smpptest.ESME {
 	t.Helper()
 	conn, err := Dial("tcp", addr)
@@ -118,6 +119,7 @@ func DialESME(t *testing.T, addr string) *smpptest.ESME {
 	return smpptest.New(t, conn)
 }
 
+// ListenAnywhere listens on a free port of 127.0.0.1.
 func ListenAnywhere(t *testing.T) net.Listener {
 	t.Helper()
 	l, err := Listen("tcp", "127.0.0.1:0")
@@ -218,28 +220,4 @@ func (s *System) ConnectFrom(addr string) net.Conn {
 	}
 	s.T.Cleanup(func() { conn.Close() })
 	return conn
-}
-
-// NeverRead sends requests without reading the responses, until the node closes the connection.
-// It returns the start time of the last write. The caller measures write_timeout from that
-// time. The earlier writes are excluded because filling the TCP buffers can be slow.
-func (s *System) NeverRead() (silent time.Time) {
-	conn := s.ConnectFrom("127.0.0.1")
-	// Use a small receive buffer, which fills quickly.
-	if err := conn.(*memnet.Conn).SetReadBuffer(64 << 10); err != nil {
-		s.T.Fatal(err)
-	}
-	smpptest.New(s.T, conn).MustBind(smpp.Transmitter, "test", Password)
-	link := smpp.AppendHeader(nil, smpp.EnquireLinkID, smpp.StatusOK, 5)
-	many := []byte(strings.Repeat(string(link), 4096))
-	if err := conn.SetWriteDeadline(time.Now().Add(WaitTimeout)); err != nil {
-		s.T.Fatal(err)
-	}
-	for {
-		silent = time.Now()
-		if _, err := conn.Write(many); err != nil {
-			return silent
-		}
-		time.Sleep(10 * time.Millisecond) // A write never blocks, so the node would get no time.
-	}
 }

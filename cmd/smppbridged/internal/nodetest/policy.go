@@ -39,6 +39,7 @@ func (s *System) LastChange() string {
 	return strings.Join(lines, "\n")
 }
 
+// PostPolicy submits a policy. Another status than wantCode ends the test.
 func PostPolicy(s *System, req adminapi.PolicyRequest, wantCode int) (change adminapi.PolicyChange, body string) {
 	s.T.Helper()
 	b, _ := json.Marshal(req)
@@ -61,6 +62,7 @@ func ReloadWith(s *System, doc string, follow bool) {
 	}
 }
 
+// SetBinds changes an account's bind limit through the admin API.
 func SetBinds(s *System, account string, value int) {
 	RootOf(s).Expect(200, fmt.Sprintf(`POST /v1/accounts/%s/settings {"settings":{"binds":"%d"}}`, account, value))
 }
@@ -82,6 +84,7 @@ func TrialRequest(s *System) adminapi.PolicyRequest {
 	return adminapi.PolicyRequest{Document: doc, First: "test"}
 }
 
+// Watching makes a node follow the policy file at path.
 func Watching(path string) func(*node.Options) {
 	return func(o *node.Options) {
 		o.Node.Policy = configs.NodePolicy{File: path, Follow: true, Watch: configs.Duration(10 * time.Millisecond)}

@@ -99,12 +99,14 @@ func ServeConnections(t *testing.T, ln net.Listener, serve func(net.Conn)) {
 	t.Cleanup(func() { ln.Close() })
 }
 
+// FailAfter lets "spared" more calls succeed, and fails the rest. A zero failure ends the fault.
 func (p *ScriptedProvider) FailAfter(spared int, failure ProviderError) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.spared, p.failure = spared, failure
 }
 
+// Counts returns the numbers of successful and failed calls for a phone.
 func (p *ScriptedProvider) Counts(phone string) (sent, failed int) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -127,6 +129,7 @@ func (p *ScriptedProvider) send(recipients string) (failure ProviderError, id st
 	return failure, fmt.Sprint(len(p.Sent))
 }
 
+// ServeSMPP acts as an upstream SMSC until the connection ends.
 func (p *ScriptedProvider) ServeSMPP(conn net.Conn) {
 	defer conn.Close()
 	frames := smpp.NewReader(conn, smpp.MaxPDU)
@@ -142,6 +145,7 @@ func (p *ScriptedProvider) ServeSMPP(conn net.Conn) {
 	}
 }
 
+// ServeHTTP acts as the HTTP API of the provider's kind.
 func (p *ScriptedProvider) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	recipients := r.FormValue("PhoneNumbers") + r.FormValue("PhoneNumberJson") + r.FormValue("To")
 	body, _ := io.ReadAll(r.Body) // A broken request has no phone.

@@ -198,6 +198,7 @@ func (f *Three) HandOverTo(other *System) {
 	other.Eventually("the chosen node is the leader", other.Cluster.IsLeader)
 }
 
+// HangUp calls [System.HangUp] for each node.
 func (f *Three) HangUp() {
 	for _, s := range f.Nodes {
 		s.HangUp()

@@ -81,6 +81,7 @@ func OwnsNumbers(o *node.Options) {
 		`system_id: test, incoming: {dest_codes: ["1069*"]}, opt_out: {classes: [notice]},`, 1))
 }
 
+// StopFor stops the node, and starts it again after d.
 func (s *System) StopFor(d time.Duration) {
 	s.Stop()
 	time.Sleep(d)

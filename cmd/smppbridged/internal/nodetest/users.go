@@ -148,10 +148,12 @@ func (a userAnswer) Field(name string) string {
 	return fmt.Sprint(fields[name])
 }
 
+// UserAt returns an admin client without credentials.
 func UserAt(t *testing.T, addr string) UserClient {
 	return UserClient{t, "http://" + addr, &http.Transport{DialContext: DialContext, DisableKeepAlives: true}, http.Header{}}
 }
 
+// RootOf returns an admin client that uses the node's Unix socket, which needs no login.
 func RootOf(s *System) UserClient {
 	c := UserAt(s.T, "socket")
 	c.Transport.DialContext = func(context.Context, string, string) (net.Conn, error) {
@@ -160,12 +162,14 @@ func RootOf(s *System) UserClient {
 	return c
 }
 
+// With returns a copy of the client that sends the header.
 func (c UserClient) With(key, value string) UserClient {
 	c.Headers = c.Headers.Clone()
 	c.Headers.Set(key, value)
 	return c
 }
 
+// As returns a copy of the client that sends the bearer token.
 func (c UserClient) As(token string) UserClient { return c.With("Authorization", "Bearer "+token) }
 
 // Try sends a request of the form "METHOD PATH BODY". The returned status code is
@@ -183,6 +187,7 @@ func (c UserClient) Try(line string) userAnswer {
 	return userAnswer{resp.StatusCode, string(body), resp.Header.Get("Set-Cookie"), resp.Header.Get("Smppbridge-Stale")}
 }
 
+// Expect sends each request line, checks its status, and returns the last response.
 func (c UserClient) Expect(code int, lines ...string) (last userAnswer) {
 	c.T.Helper()
 	for _, line := range lines {
@@ -193,11 +198,13 @@ func (c UserClient) Expect(code int, lines ...string) (last userAnswer) {
 	return last
 }
 
+// Add creates a user, and returns its password or token.
 func (c UserClient) Add(name, role string, token bool) (secret string) {
 	c.T.Helper()
 	return c.Expect(200, fmt.Sprintf(`POST /v1/users {"name":%q,"role":%q,"token":%t}`, name, role, token)).Field("secret")
 }
 
+// LoginLine returns the request line of a login.
 func LoginLine(name, password string) string {
 	return fmt.Sprintf(`POST /v1/login {"name":%q,"password":%q}`, name, password)
 }

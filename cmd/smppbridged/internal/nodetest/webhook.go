@@ -31,6 +31,7 @@ type hookPost struct {
 	received bool
 }
 
+// NewHookReceiver serves a webhook endpoint that records each request.
 func NewHookReceiver(t *testing.T) *hookReceiver {
 	h := new(hookReceiver)
 	server := ServeHTTP(t, http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
@@ -77,6 +78,7 @@ func (p hookPost) Verify(key string) error {
 	return w.Verify([]byte(p.Body), p.Header)
 }
 
+// NewHookKey creates and returns a key for the account "test".
 func NewHookKey(s *System) string {
 	var answer adminapi.AccountKey
 	s.MustRequest(http.MethodPost, "/v1/accounts/test/keys", "", http.StatusOK, &answer)

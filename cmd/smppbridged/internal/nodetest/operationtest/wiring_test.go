@@ -16,6 +16,7 @@ import (
 	"testing"
 	"time"
 
+	"smppbridge/cluster/testdata/memnet"
 	"smppbridge/cmd/smppbridged/internal/node"
 	. "smppbridge/cmd/smppbridged/internal/nodetest"
 	"smppbridge/configs"
@@ -115,7 +116,7 @@ func TestNodeSetsTimers(t *testing.T) {
 		{"enquire_link and response_timeout", "enquire_link_timeout",
 			func(c *configs.SMPP) { c.EnquireLink, c.ResponseTimeout = short, short },
 			func(s *System) time.Time { s.Bind("test", smpp.Receiver); return time.Now() }},
-		{"write_timeout", "slow_reader", func(c *configs.SMPP) { c.WriteTimeout = short }, (*System).NeverRead},
+		{"write_timeout", "slow_reader", func(c *configs.SMPP) { c.WriteTimeout = short }, neverRead},
 	} {
 		RunInFakeTime(t, tt.name, func(t *testing.T) {
 			s := StartSystem(t, func(o *node.Options) {
@@ -295,4 +296,28 @@ func TestNodeHasOneClock(t *testing.T) {
 			t.Errorf("receipt state = %v, want delivered", r.State)
 		}
 	})
+}
+
+// neverRead sends requests without reading the responses, until the node closes the connection.
+// It returns the start time of the last write. The caller measures write_timeout from that
+// time. The earlier writes are excluded because filling the TCP buffers can be slow.
+func neverRead(s *System) (silent time.Time) {
+	conn := s.ConnectFrom("127.0.0.1")
+	// Use a small receive buffer, which fills quickly.
+	if err := conn.(*memnet.Conn).SetReadBuffer(64 << 10); err != nil {
+		s.T.Fatal(err)
+	}
+	smpptest.New(s.T, conn).MustBind(smpp.Transmitter, "test", Password)
+	link := smpp.AppendHeader(nil, smpp.EnquireLinkID, smpp.StatusOK, 5)
+	many := []byte(strings.Repeat(string(link), 4096))
+	if err := conn.SetWriteDeadline(time.Now().Add(WaitTimeout)); err != nil {
+		s.T.Fatal(err)
+	}
+	for {
+		silent = time.Now()
+		if _, err := conn.Write(many); err != nil {
+			return silent
+		}
+		time.Sleep(10 * time.Millisecond) // A write never blocks, so the node would get no time.
+	}
 }

@@ -36,20 +36,20 @@ func TestHealthySiteHasNoWarning(t *testing.T) {
 	if *promtool != "" {
 		minutes = healthyMinutes
 	}
-	for name, reports := range map[string]reportMethod{"polling": byPolling, "queue": byQueue, "push": byPush} {
+	for name, reports := range map[string]ReportMethod{"polling": ByPolling, "queue": ByQueue, "push": ByPush} {
 		t.Run(name, func(t *testing.T) {
 			metrics := scrapes{}
 			InFakeTime(t, func(t *testing.T) {
-				s := volumeSetup{reports: reports}.start(t)
-				s.sendCodes(time.Minute)
+				s := VolumeSetup{Reports: reports}.Start(t)
+				s.SendCodes(time.Minute)
 				time.Sleep(30 * time.Second)
 				for minute := range minutes {
-					s.list.submit(fmt.Sprintf("138%07d0", minute), shipped(minute))
+					s.List.Submit(fmt.Sprintf("138%07d0", minute), ListText(minute))
 					time.Sleep(time.Minute)
-					s.wantNoProblem(minute)
+					wantNoProblem(s.System, minute)
 					metrics.add(s.System, minute)
 				}
-				s.within(time.Minute, "the receipts", func() bool { return s.list.waiting()+s.codes.waiting() <= s.unreported() })
+				s.Within(time.Minute, "the receipts", func() bool { return s.List.Waiting()+s.Codes.Waiting() <= s.Unreported() })
 			})
 			if *promtool != "" {
 				metrics.wantNoAlert(t)
@@ -58,8 +58,8 @@ func TestHealthySiteHasNoWarning(t *testing.T) {
 	}
 }
 
-func (s *volumeSite) wantNoProblem(minute int) {
-	for _, p := range Decoded[adminapi.Problems](s.System, "/v1/problems").Problems {
+func wantNoProblem(s *System, minute int) {
+	for _, p := range Decoded[adminapi.Problems](s, "/v1/problems").Problems {
 		if !diskAlerts.MatchString(p.Name) {
 			s.T.Fatalf("minute %d: got %+v, want no problem", minute, p)
 		}

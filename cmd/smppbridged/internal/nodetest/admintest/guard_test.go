@@ -1,4 +1,4 @@
-package clienttest
+package admintest
 
 import (
 	"net/http"

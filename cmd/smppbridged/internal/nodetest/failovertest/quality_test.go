@@ -1,4 +1,4 @@
-package providertest
+package failovertest
 
 import (
 	"fmt"

@@ -1,4 +1,4 @@
-package volumetest
+package ratetest
 
 import (
 	"fmt"
@@ -46,7 +46,7 @@ func atRandom(percent int) func(string) bool {
 }
 
 // startBehindSMSC starts a site whose only route leads to a throttlingSMSC. A qps of 0 is omitted.
-func startBehindSMSC(t *testing.T, qps int, throttle func(string) bool) (*volumeSite, *throttlingSMSC) {
+func startBehindSMSC(t *testing.T, qps int, throttle func(string) bool) (*VolumeSite, *throttlingSMSC) {
 	smsc := &throttlingSMSC{throttle: throttle, codes: map[string]time.Time{}}
 	ln := ListenAnywhere(t)
 	ServeConnections(t, ln, smsc.serve)
@@ -54,12 +54,12 @@ func startBehindSMSC(t *testing.T, qps int, throttle func(string) bool) (*volume
 	if qps > 0 {
 		route += fmt.Sprintf("\n    qps: %d", qps)
 	}
-	policy := strings.Replace(string(volumeSetup{withoutSDK: true}.policy(t, ln.Addr().String())), "plain: true", route, 1)
+	policy := strings.Replace(string(VolumeSetup{WithoutSDK: true}.Policy(t, ln.Addr().String())), "plain: true", route, 1)
 	s := StartSystem(t, WithRoutes(t), func(o *node.Options) {
 		o.Policy = []byte(policy)
 		o.Log = slog.New(slog.DiscardHandler)
 	})
-	return &volumeSite{System: s, list: bindTimed(s), codes: bindTimed(s)}, smsc
+	return NewVolumeSite(s), smsc
 }
 
 func (c *throttlingSMSC) serve(conn net.Conn) {
@@ -87,7 +87,7 @@ func (c *throttlingSMSC) submit(phone string) smpp.Status {
 	switch {
 	case c.throttle(phone):
 		return smpp.StatusThrottled
-	case strings.HasSuffix(phone, codeSuffix):
+	case strings.HasSuffix(phone, CodeSuffix):
 		c.codes[phone] = time.Now()
 	default:
 		c.notices++
@@ -102,17 +102,15 @@ func (c *throttlingSMSC) accepted() (codes map[string]time.Time, notices int) {
 }
 
 // awaitCodes waits until the SMSC has accepted every code, and returns the longest delay.
-func (c *throttlingSMSC) awaitCodes(s *volumeSite) time.Duration {
+func (c *throttlingSMSC) awaitCodes(s *VolumeSite) time.Duration {
 	s.T.Helper()
 	const validity = 5 * time.Minute
 	var codes map[string]time.Time
-	s.within(validity, "the remaining codes", func() bool {
+	s.Within(validity, "the remaining codes", func() bool {
 		codes, _ = c.accepted()
-		s.codes.mu.Lock()
-		defer s.codes.mu.Unlock()
-		return len(codes) == len(s.codes.submitted)
+		return len(codes) == s.Codes.Submitted()
 	})
-	return s.codes.slowest(codes)
+	return s.Codes.Slowest(codes)
 }
 
 func TestCodesPassAListAtTheLimitOfAnSMSC(t *testing.T) {
@@ -121,14 +119,14 @@ func TestCodesPassAListAtTheLimitOfAnSMSC(t *testing.T) {
 		RunInFakeTime(t, fmt.Sprint("qps ", tps), func(t *testing.T) {
 			s, smsc := startBehindSMSC(t, tps, aboveTPS(tps))
 			list := tps * seconds
-			s.sendList(list)
-			stop := s.sendCodes(370 * time.Millisecond)
+			s.SendList(list)
+			stop := s.SendCodes(370 * time.Millisecond)
 			time.Sleep(seconds * time.Second)
 			stop()
 			if _, notices := smsc.accepted(); notices < list/2 {
 				t.Errorf("%d of %d notifications are sent, want at least half", notices, list)
 			}
-			wantWithin(t, "the slowest code", smsc.awaitCodes(s), 2*time.Second)
+			WantWithin(t, "the slowest code", smsc.awaitCodes(s), 2*time.Second)
 		})
 	}
 }
@@ -141,9 +139,9 @@ func TestNoCodeExpiresUnderRandomThrottling(t *testing.T) {
 		for _, percent := range []int{5, 30} {
 			RunInFakeTime(t, fmt.Sprintf("qps %d, %d percent", qps, percent), func(t *testing.T) {
 				s, smsc := startBehindSMSC(t, qps, atRandom(percent))
-				stop := s.sendCodes(time.Second)
+				stop := s.SendCodes(time.Second)
 				time.Sleep(30 * time.Second)
-				s.sendList(1000)
+				s.SendList(1000)
 				time.Sleep(4 * time.Minute)
 				stop()
 				t.Logf("the slowest code: %v", smsc.awaitCodes(s))
@@ -160,7 +158,7 @@ func TestConsolePointsOutAThrottledRouteWithoutQPS(t *testing.T) {
 			viewer, _ := s.AddStaff()
 			viewer.Browse(200, "/routes").Shows("!" + hint)
 			time.Sleep(time.Minute) // The console's cache expires.
-			s.sendList(100)
+			s.SendList(100)
 			time.Sleep(2 * time.Second)
 			viewer.Browse(200, "/routes").Shows(want)
 		})
