@@ -185,7 +185,7 @@ func (a Application) Get(id string) SMSResponse {
 	return a.Call(http.MethodGet, SMSMessages+id, "")
 }
 
-// Cancel requests that a message is not sent.
+// Cancel asks the node not to send a message.
 func (a Application) Cancel(id string) SMSResponse {
 	a.T.Helper()
 	return a.Call(http.MethodDelete, SMSMessages+id, "")

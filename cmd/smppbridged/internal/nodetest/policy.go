@@ -39,7 +39,7 @@ func (s *System) LastChange() string {
 	return strings.Join(lines, "\n")
 }
 
-// PostPolicy submits a policy. Another status than wantCode ends the test.
+// PostPolicy submits a policy. Any status other than wantCode ends the test.
 func PostPolicy(s *System, req adminapi.PolicyRequest, wantCode int) (change adminapi.PolicyChange, body string) {
 	s.T.Helper()
 	b, _ := json.Marshal(req)

@@ -106,7 +106,7 @@ func (p *ScriptedProvider) FailAfter(spared int, failure ProviderError) {
 	p.spared, p.failure = spared, failure
 }
 
-// Counts returns the numbers of successful and failed calls for a phone.
+// Counts returns the numbers of successful and failed calls for a phone of the form 1390000xxxx.
 func (p *ScriptedProvider) Counts(phone string) (sent, failed int) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

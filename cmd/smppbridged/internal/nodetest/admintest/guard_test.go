@@ -5,7 +5,6 @@ import (
 	"strings"
 	"testing"
 
-	"smppbridge/cmd/smppbridged/internal/node"
 	. "smppbridge/cmd/smppbridged/internal/nodetest"
 )
 
@@ -43,19 +42,6 @@ func TestConsoleExplainsOtherSite(t *testing.T) {
 		guest.With("Origin", "null").Browse(403, "/login", "name", "a").Shows("no-referrer")
 		guest.With("Origin", "http://<i>").Browse(403, "/login", "name", "a").Shows("!<i>")
 		Want(t, "the API answers with JSON", strings.HasPrefix(proxied.Expect(403, "POST /v1/pause").Body, "{"), true)
-	})
-}
-
-// The setting callback.from lists the addresses that may post delivery reports. The node
-// refuses other addresses, even if the URL has the right secret.
-func TestCallbackFrom(t *testing.T) {
-	InFakeTime(t, func(t *testing.T) {
-		for from, want := range map[string]int{"127.0.0.0/8": http.StatusOK, "192.0.2.0/24": http.StatusForbidden} {
-			s := StartSystem(t, func(o *node.Options) { o.Callback.From = []string{from} })
-			if got, _ := s.Push("/callback/"+CallbackSecret+"/smsreport", "[]"); got != want {
-				t.Errorf("callback.from %s: status = %d, want %d", from, got, want)
-			}
-		}
 	})
 }
 

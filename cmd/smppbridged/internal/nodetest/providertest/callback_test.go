@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"smppbridge/cmd/smppbridged/internal/node"
 	. "smppbridge/cmd/smppbridged/internal/nodetest"
 )
 
@@ -58,5 +59,18 @@ func TestCallbackWithoutLeader(t *testing.T) {
 		stays.Eventually("the spools are empty", func() bool { return spooled(stays)+spooled(returns) == 0 })
 		stays.Eventually("the node has applied all committed entries", func() bool { return stays.Cluster.Sync(t.Context()) == nil })
 		Want(t, "incoming messages", int(stays.Store.Figures().Incoming), 1)
+	})
+}
+
+// The setting callback.from lists the addresses that may post delivery reports. The node
+// refuses other addresses, even if the URL has the right secret.
+func TestCallbackFrom(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		for from, want := range map[string]int{"127.0.0.0/8": http.StatusOK, "192.0.2.0/24": http.StatusForbidden} {
+			s := StartSystem(t, func(o *node.Options) { o.Callback.From = []string{from} })
+			if got, _ := s.Push("/callback/"+CallbackSecret+"/smsreport", "[]"); got != want {
+				t.Errorf("callback.from %s: status = %d, want %d", from, got, want)
+			}
+		}
 	})
 }
