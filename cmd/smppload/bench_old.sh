@@ -1,7 +1,7 @@
 # bench.sh sources this file to compare two builds.
 #
 #   make bench OLD=../released
-#   BENCH_PARTS=footprint BENCH_RUNS=3 OLD=bin/released/COMMIT cmd/smppload/bench.sh
+#   BENCH_PARTS=footprint OLD=bin/released/COMMIT cmd/smppload/bench.sh
 #
 # The builds run in turn, each time with new data, under the load generator of this checkout. These variables
 # of bench.sh apply, some with other defaults:
