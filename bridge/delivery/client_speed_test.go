@@ -1,6 +1,7 @@
 package delivery
 
 import (
+	"fmt"
 	"testing"
 	"time"
 
@@ -21,6 +22,17 @@ func oneAtATime(each time.Duration) habit {
 
 func inParallel(each time.Duration) habit {
 	return func(_ int, respond func(time.Duration)) { respond(each) }
+}
+
+// inThreads queues each deliver_sm for the next free thread of a pool.
+func inThreads(threads int, each time.Duration) habit {
+	busyUntil := make([]time.Time, threads)
+	return func(n int, respond func(time.Duration)) {
+		thread := n % threads
+		after := max(time.Until(busyUntil[thread]), 0) + each + time.Duration(n)
+		busyUntil[thread] = time.Now().Add(after)
+		respond(after)
+	}
 }
 
 func neverResponds(int, func(time.Duration)) {}
@@ -202,27 +214,32 @@ func TestResponseTimesUpToTheTimeout(t *testing.T) {
 	}
 	for _, tenths := range []time.Duration{1, 5, 10, 15, 20, 22, 24, 30, 34, 36, 39, 41, 45, 49, 51, 60, 75, 90} {
 		each := tenths * 100 * ms
-		expect("parallel "+each.String(), "any", inParallel(each), 400, time.Minute)
-		expect("batching "+each.String(), "any", inTransactions(each), 400, time.Minute)
+		within := time.Minute
+		switch {
+		case each >= laterSilence:
+			within = 400 / minWindow * each
+		case each > slowResponse:
+			within = 2 * time.Minute
+		}
+		expect("parallel "+each.String(), "any", inParallel(each), 400, within)
+		expect("batching "+each.String(), "any", inTransactions(each), 400, within)
 		account := "any"
 		if minWindow*each >= smpp.DefaultResponseTimeout {
 			account = "single" // as the manual advises
 		}
 		expect("serial "+each.String(), account, oneAtATime(each), 40, 41*each)
 	}
-}
-
-func TestPauseOfFourSecondsCausesNoRepeats(t *testing.T) {
-	t.Parallel()
-	inRig(t, func(t *testing.T, r *rig) {
-		r.queue("any", 200)
-		e := r.receiveWith(oneAtATime(150*ms).except(func(n int) bool { return n == 50 }, oneAtATime(4*time.Second)))
-		defer e.close()
-		pass(40 * time.Second)
-		if got, repeats := e.count(); got != 200 || repeats > 0 {
-			t.Errorf("%d receipts and %d repeats, want 200 and 0", got, repeats)
+	// From about laterSilence on, a pool needs deliver_window, as the manual says.
+	for _, each := range []time.Duration{500 * ms, 2000 * ms, 3600 * ms, 3900 * ms, 4500 * ms} {
+		for _, threads := range []int{2, 4, 8, 16} {
+			expect(fmt.Sprint(threads, " threads ", each), "any", inThreads(threads, each), 100, 51*each)
 		}
-	})
+	}
+	twelfth := func(n int) bool { return n == 12 }
+	for _, each := range []time.Duration{150 * ms, 500 * ms, 1000 * ms} {
+		const pause = 4200 * ms
+		expect("one pause "+each.String(), "any", oneAtATime(each).except(twelfth, oneAtATime(pause)), 200, 201*each+pause)
+	}
 }
 
 // Single receipts before the list stagger the responses, so the bind is never silent for long.
@@ -238,7 +255,7 @@ func TestStaggeredSlowResponsesRaiseTheWindow(t *testing.T) {
 			pass(1600 * ms)
 		}
 		r.queueFrom(from, "any", list)
-		pass(time.Minute)
+		pass(2 * time.Minute)
 		if got, repeats := e.count(); got != single+list || repeats > 0 {
 			t.Errorf("%d receipts and %d repeats, want %d and 0", got, repeats, single+list)
 		}

@@ -14,7 +14,7 @@ const (
 	firstSilence = time.Second
 	laterSilence = 5 * time.Second
 	// slowResponse is just below minWindow times maxQueueDelay. Slower responses leave no room for a
-	// fifth place, so the window needs other evidence: this much silence, or no sign of a queue.
+	// fifth place, so the window gets that place if they show no sign of a queue.
 	slowResponse = 3500 * time.Millisecond
 )
 
@@ -39,11 +39,8 @@ func (w *window) hasRoom(inFlight int, now time.Time) bool {
 		return true
 	}
 	silence := now.Sub(w.silentSince)
-	switch {
-	case !w.responded:
+	if !w.responded {
 		return silence > firstSilence
-	case w.baseline > slowResponse:
-		return silence > slowResponse
 	}
 	return silence > laterSilence
 }
@@ -77,8 +74,10 @@ func (w *window) noteResponse(place int, took time.Duration, now time.Time) {
 		w.size = capacity
 		return
 	}
-	if isSlowButParallel := place == minWindow && w.alone > slowResponse; isSlowButParallel {
-		capacity = maxGrowth * place
+	// From laterSilence on, one queued deliver_sm would exceed the default response timeout.
+	isSlowButParallel := place == minWindow && w.alone > slowResponse && took < laterSilence
+	if isSlowButParallel {
+		capacity = place + 1
 	}
 	w.size = max(w.size, min(capacity, maxGrowth*place))
 }

@@ -57,25 +57,27 @@ func TestSilenceLiftsTheWindow(t *testing.T) {
 	w.noteSent(1, start.Add(time.Hour))
 	expectLiftedAt(time.Hour + 5*time.Second)
 	w.noteResponse(1, 4500*ms, start.Add(time.Hour+4500*ms))
-	expectLiftedAt(time.Hour + 8*time.Second)
+	expectLiftedAt(time.Hour + 9500*ms)
 }
 
 func TestSlowClientWithoutAQueueGetsMorePlaces(t *testing.T) {
 	for _, tt := range []struct {
 		name string
 		took []time.Duration // by place
-		want bool
+		want int
 	}{
-		{"parallel", []time.Duration{4500 * ms, 4500 * ms, 4500 * ms, 4500 * ms}, true},
-		{"serial", []time.Duration{4000 * ms, 5000 * ms, 6000 * ms, 7000 * ms}, false},
+		{"parallel", []time.Duration{4500 * ms, 4500 * ms, 4500 * ms, 4500 * ms}, 5},
+		{"parallel, but too slow", []time.Duration{5000 * ms, 5000 * ms, 5000 * ms, 5000 * ms}, 4},
+		{"serial", []time.Duration{4000 * ms, 5000 * ms, 6000 * ms, 7000 * ms}, 4},
+		{"one response has queued", []time.Duration{3600 * ms, 4700 * ms, 4500 * ms, 4500 * ms}, 4},
 	} {
 		var w window
 		now := time.Now()
 		for i, took := range tt.took {
 			w.noteResponse(i+1, took, now)
 		}
-		if got := w.hasRoom(minWindow, now); got != tt.want {
-			t.Errorf("%s: room for a fifth place: %t, want %t", tt.name, got, tt.want)
+		if !w.hasRoom(tt.want-1, now) || w.hasRoom(tt.want, now) {
+			t.Errorf("%s: got %+v, want room for %d", tt.name, w, tt.want)
 		}
 	}
 }
