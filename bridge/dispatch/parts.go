@@ -99,7 +99,11 @@ func (p *plannedMessage) partsOn(r *policy.Route) int {
 }
 
 // waitsForParts reports whether p is concatenated on route r, and must wait until the throttled
-// messages there have ended. The caller must hold s.mu.
+// messages there have ended. Urgent classes never wait, because the SMSC may be throttling only one
+// recipient. The caller must hold s.mu.
 func (s *routeStates) waitsForParts(p *plannedMessage, r *policy.Route) bool {
+	if p.template.ClassRules.Urgent {
+		return false
+	}
 	return s.get(r).parts.throttled > 0 && p.partsOn(r) > 1
 }

@@ -66,6 +66,16 @@ func TestNoFragmentAtLimitedSMSC(t *testing.T) {
 	}
 }
 
+// Codes do not wait for throttled parts, so a burst of them competes for the SMSC's rate.
+func TestBurstOfLongCodesLeavesNoFragment(t *testing.T) {
+	inPartsRig(t, "5 a second", "qps: 1000", perSecond(5), func(t *testing.T, r *partsRig) {
+		for range 100 {
+			r.code(2)
+		}
+		r.wantAllWhole()
+	})
+}
+
 func TestCodeLeavesDuringListOfParts(t *testing.T) {
 	for _, tt := range []struct {
 		name   string
@@ -120,14 +130,14 @@ func TestQPSCountsEachSubmit(t *testing.T) {
 	}
 }
 
-func TestOnlySinglePartsPassThrottledParts(t *testing.T) {
+func TestOnlySinglePartsAndCodesPassThrottledParts(t *testing.T) {
 	const throttledFor = 5 * time.Second
 	inPartsRig(t, "five messages", "qps: 1000", throttlesLaterParts(throttledFor), func(t *testing.T, r *partsRig) {
 		start := time.Now()
 		r.notices(lengths(circuitFailures, 2)...)
 		pass(1500 * time.Millisecond)
 		notices := r.notices(2, 1)
-		waiting := []string{notices[0], r.code(2)}
+		longCode := r.code(2)
 		passing := []string{notices[1], r.code(1)}
 		pass(3 * commitTime)
 		for _, phone := range passing {
@@ -135,11 +145,12 @@ func TestOnlySinglePartsPassThrottledParts(t *testing.T) {
 				t.Errorf("%s: a single-part message waits", phone)
 			}
 		}
+		if len(r.handset(longCode).parts) == 0 {
+			t.Error("a two-part code waits")
+		}
 		r.wantAllWhole()
-		for _, phone := range waiting {
-			if after := r.handset(phone).first.Sub(start); after < throttledFor || after > throttledFor+time.Second {
-				t.Errorf("%s: the first part left after %v, want just over %v", phone, after, throttledFor)
-			}
+		if after := r.handset(notices[0]).first.Sub(start); after < throttledFor || after > throttledFor+2*time.Second {
+			t.Errorf("the two-part notification left after %v, want just over %v", after, throttledFor)
 		}
 	})
 }
