@@ -11,7 +11,7 @@
 #   BENCH_PARTS     parts to measure (defaults clients accepts latency http end-to-end sustained search opt-outs
 #                   snapshot away failover); the further part slow-disk needs strace
 #   BENCH_RUNS      runs of each measurement (3)
-#   BENCH_SECONDS   length of an accept run, and of the runs of clients and slow-disk (10)
+#   BENCH_SECONDS   length of an accept run, and of the runs of clients (10) and slow-disk (20)
 #   BENCH_RATE      messages per second for the latency of one node (20000)
 #   BENCH_3RATE     the same for three nodes (10000)
 #   BENCH_HTTP_RATE the same for the HTTP API of one node (10000)
@@ -60,7 +60,7 @@ most_stolen=${BENCH_STOLEN:-100}
 mode=(--binds 9 --window 200) # first arguments of smppload in the function "load"
 anew=
 client=sdk # the API client of single nodes: sdk or built-in
-wrapper=() # the command that start_node runs the node with
+wrapper=() # the command that start_site runs the node with
 taken= # percentage of CPU time stolen during the last run
 ticks_before= # CPU time of the nodes at the start of the last run
 export SMPP_PASSWORD=secret # password of the accounts of `smppbridged dev`
@@ -73,6 +73,7 @@ trap 'exit 130' INT TERM
 
 . cmd/smppload/bench_nodes.sh
 . cmd/smppload/bench_defaults.sh
+. cmd/smppload/bench_slow_disk.sh
 . cmd/smppload/bench_results.sh
 
 fail() {
@@ -123,7 +124,7 @@ start_node() {
 
 # resume_node [FLAG...] starts a node with the state of the previous one.
 resume_node() {
-	start_server "${wrapper[@]}" "$nodes/smppbridged" dev --smpp 127.0.0.1:0 --http 127.0.0.1:0 --data "$work/data" "$@"
+	start_server "$nodes/smppbridged" dev --smpp 127.0.0.1:0 --http 127.0.0.1:0 --data "$work/data" "$@"
 	choose_client "$(awk '$1 == "HTTP" { print $2; exit }' "$work/server.log")"
 }
 
@@ -335,19 +336,6 @@ sustained_by_client() {
 	done
 }
 
-# slow_disk measures one bind against a sending node whose syncs are delayed.
-slow_disk() {
-	local wrapper ms window
-	for ms in 10 30; do
-		wrapper=(strace -D -f --seccomp-bpf -o /dev/null -e trace=fsync,fdatasync -e "inject=fsync,fdatasync:delay_exit=${ms}000")
-		for window in 1 10; do
-			start_node
-			load "sync-$ms-$window" --binds 1 --window "$window" --duration "${seconds}s" --registered
-			stop_server
-		done
-	done
-}
-
 # megabytes FIELD prints a memory figure of the node, such as VmRSS.
 megabytes() { awk -v field="$1:" '$1 == field { printf "%.0f\n", $2 * 1024 / 1e6 }' "/proc/$pid/status"; }
 
@@ -418,7 +406,7 @@ streamed=-
 
 if wanted defaults; then defaults; fi
 if wanted clients; then clients; fi
-if wanted slow-disk; then for _ in $(seq "$runs"); do slow_disk; done; fi
+if wanted slow-disk; then for _ in $(seq "$runs"); do slow_disk new; done; fi
 if wanted accepts; then accepts; fi
 if wanted latency; then latencies; fi
 if wanted http; then http_accepts; fi

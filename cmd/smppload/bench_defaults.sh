@@ -41,7 +41,7 @@ start_site() {
 		echo "queues: [{name: sim, reports: $queue, endpoint: '$sim_addr', token_endpoint: '$sim_addr'}]" >>"$work/site/policy.yaml"
 	fi
 
-	"$nodes/smppbridged" run --config "$work/site/smppbridged.yaml" >"$work/server.log" 2>&1 &
+	"${wrapper[@]}" "$nodes/smppbridged" run --config "$work/site/smppbridged.yaml" >"$work/server.log" 2>&1 &
 	pid=$!
 	await 30 ask_node readyz >/dev/null
 	if [ "$1" = push ]; then
@@ -90,18 +90,23 @@ list_with_codes() {
 
 sending() { [ "$(ask_sim counters | sum_of executed)" -gt 0 ]; }
 
-# single_calls submits more codes than the node can send, and counts the SMS at the simulator.
-single_calls() {
+# note_sending_rate NAME SECONDS counts the SMS at the simulator for this long.
+note_sending_rate() {
 	local began before sent
+	began=$(date +%s%3N)
+	before=$(ask_sim counters | sum_of executed)
+	sleep "$2"
+	sent=$(($(ask_sim counters | sum_of executed) - before))
+	awk -v sent="$sent" -v ms=$(($(date +%s%3N) - began)) 'BEGIN { printf "%.1f\n", 1000 * sent / ms }' >>"$work/$1.sent_per_second"
+}
+
+# single_calls submits more codes than the node can send.
+single_calls() {
 	start_site queue
 	submit otp "$code_text" --rate 600 &
 	pids[2]=$!
 	await 30 sending
-	began=$(date +%s%3N)
-	before=$(ask_sim counters | sum_of executed)
-	sleep "$sustained_seconds"
-	sent=$(($(ask_sim counters | sum_of executed) - before))
-	echo $((1000 * sent / ($(date +%s%3N) - began))) >>"$work/codes.sent_per_second"
+	note_sending_rate codes "$sustained_seconds"
 	end_member 2 KILL
 	stop_server
 	stop_cluster

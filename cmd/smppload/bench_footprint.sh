@@ -7,14 +7,39 @@ full_load_messages=${BENCH_MESSAGES:-100000} # A count, because the simulator in
 idle_bind_count=5000
 settle_seconds=4 # After this time, an idle node has released its free memory.
 
-# footprint measures each scenario on a new node of $build.
+# footprint measures each scenario on new nodes.
 footprint() {
 	local client=sdk
 	local mode=(--binds 10 --window 50 --registered --receipts-within 10m)
-	footprint_under_load low --rate "$low_rate" --duration "${low_rate_seconds}s"
-	footprint_under_load full --messages "$full_load_messages" --duration 0
-	footprint_of_binds
-	footprint_of_opt_outs
+	side_by_side footprint_under_load low --rate "$low_rate" --duration "${low_rate_seconds}s"
+	side_by_side footprint_under_load full --messages "$full_load_messages" --duration 0
+	side_by_side footprint_of_binds
+	side_by_side footprint_of_opt_outs
+}
+
+# side_by_side COMMAND... runs COMMAND for both builds at the same time, because the host's speed drifts by more
+# than their difference in CPU time.
+side_by_side() {
+	local job failed=
+	as_build old "$work/old-bin" "$port" "$@" &
+	job=$!
+	as_build new "$bin" $((port + 1)) "$@" &
+	wait $! || failed=yes
+	wait "$job" || failed=yes
+	[ -z "$failed" ] || fail "$1 failed"
+	cp "$work"/old/old-* "$work"/new/new-* "$work/"
+}
+
+# as_build BUILD PROGRAMS PORT COMMAND... runs COMMAND with its own folder and ports. It needs its own subshell.
+as_build() {
+	build=$1
+	nodes=$2
+	port=$3
+	work=$work/$build
+	mkdir -p "$work"
+	trap 'stop_server; stop_cluster' EXIT
+	trap 'exit 130' INT TERM
+	"${@:4}"
 }
 
 # note_footprint SCENARIO records the node's resident memory now, and its peak so far.
@@ -91,9 +116,7 @@ footprint_of_opt_outs() {
 }
 
 print_footprint() {
-	echo
-	echo "| footprint                                  |  old median (range) |  new median (range) | new/old |"
-	echo "| ------------------------------------------ | ------------------: | ------------------: | ------: |"
+	ratio_header footprint
 	ratio_row "$low_rate/s: resident MB" low resident_mb
 	ratio_row "  peak MB" low peak_mb
 	ratio_row "  CPU us per message" low node_us
@@ -111,11 +134,4 @@ print_footprint() {
 	ratio_row "  duration ms" import ms
 	ratio_row "restart with those opt-outs: peak MB" restart peak_mb
 	ratio_row "  duration ms" restart ms
-}
-
-# ratio_row TEXT SCENARIO FIELD prints the medians and ranges of both builds, and the ratio of the medians.
-ratio_row() {
-	awk -v text="$1" -v old="$(median "old-$2" "$3")" -v old_range="$(spread "old-$2" "$3")" \
-		-v new="$(median "new-$2" "$3")" -v new_range="$(spread "new-$2" "$3")" \
-		'BEGIN { printf "| %-42s | %5.0f %13s | %5.0f %13s | %7.2f |\n", text, old, "(" old_range ")", new, "(" new_range ")", new / old }'
 }

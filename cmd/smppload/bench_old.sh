@@ -12,7 +12,7 @@
 #   BENCH_3RATE     the same for three nodes (10000)
 #   BENCH_CODES     one-time codes of the end-to-end run with one call per message (15000)
 #   BENCH_PARTS     parts to measure (search sustained memory end-to-end); "memory" is measured once;
-#                   the further part footprint (bench_footprint.sh) needs 0.13.0 or later
+#                   the further parts footprint and slow-disk need 0.13.0 or later
 #   BENCH_SUSTAINED_SECONDS  minimum length of the sustained run (0: one list)
 #   BENCH_SUSTAINED, BENCH_SEARCH_RATE, BENCH_SEARCH_AFTER, BENCH_MESSAGES, BENCH_OPT_OUTS, BENCH_PORT, BENCH_DIR,
 #   BENCH_STOLEN
@@ -21,7 +21,7 @@
 
 default_parts='search sustained memory end-to-end'
 parts=${BENCH_PARTS:-$default_parts}
-check_parts "$default_parts footprint"
+check_parts "$default_parts footprint slow-disk"
 client=built-in # Older builds do not use the SDK in `smppbridged dev`.
 runs=${BENCH_RUNS:-5}
 seconds=${BENCH_SECONDS:-2}
@@ -117,13 +117,14 @@ if needs_benchstat; then
 fi
 
 for run in $(seq "$runs"); do
+	if wanted footprint; then footprint; fi
 	order='old new'
 	[ $((run % 2)) = 1 ] || order='new old'
 	for build in $order; do
 		echo "run $run of $runs, $build build" >&2
 		nodes=$bin
 		[ "$build" = new ] || nodes=$work/old-bin
-		if wanted footprint; then footprint; fi
+		if wanted slow-disk; then slow_disk "$build"; fi
 		if wanted search; then searches; fi
 		if wanted sustained; then with_import; fi
 		if wanted memory && [ "$run" = 1 ]; then after_a_day; fi
@@ -151,6 +152,10 @@ old: $old
 $(nproc) processors shared with the load generator, $(uname -sr), $(stat -f -c %T "$work"); medians of $runs runs
 END
 if wanted footprint; then print_footprint; fi
+if wanted slow-disk; then
+	ratio_header "one bind, messages per second"
+	slow_disk_rows ratio_row
+fi
 needs_benchstat || return 0
 cat <<END
 

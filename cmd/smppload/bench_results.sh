@@ -36,7 +36,6 @@ table() {
 }
 
 rate_rows() {
-	local ms
 	row "echo server, nothing kept" echo ok_per_second
 	row "durable accepts, dispatcher paused" durable ok_per_second
 	row "durable accepts of three nodes, all here" three ok_per_second
@@ -51,10 +50,7 @@ rate_rows() {
 	row "  with the built-in client" built-in-full imported_per_second
 	row "sustained: one call each, and in the journal" sdk-codes imported_per_second
 	row "  with the built-in client" built-in-codes imported_per_second
-	for ms in 10 30; do
-		row "one bind, syncs of $ms ms, window 1" "sync-$ms-1" ok_per_second
-		row "  window 10" "sync-$ms-10" ok_per_second
-	done
+	slow_disk_rows row new-
 }
 
 latency_rows() {
@@ -83,11 +79,11 @@ memory_rows() {
 # row TEXT NAME FIELD prints a line of the table of rates, if NAME was measured.
 row() {
 	[ -e "$work/$2.$3" ] || return 0
-	local echo=0
+	local echo=0 cpu=-
 	[ ! -e "$work/echo.ok_per_second" ] || echo=$(median echo ok_per_second)
-	awk -v text="$1" -v value="$(median "$2" "$3")" -v spread="$(spread "$2" "$3")" -v echo="$echo" \
-		-v cpu="$(median "$2" cpu_us_per_message)" \
-		'BEGIN { printf "| %-44s | %10.0f | %17s | %7s | %7.2f |\n", text, value, spread, (echo ? sprintf("%.1f%%", 100 * value / echo) : "-"), cpu }'
+	[ ! -e "$work/$2.cpu_us_per_message" ] || cpu=$(median "$2" cpu_us_per_message | awk '{ printf "%.2f", $1 }')
+	awk -v text="$1" -v value="$(median "$2" "$3")" -v spread="$(spread "$2" "$3")" -v echo="$echo" -v cpu="$cpu" \
+		'BEGIN { printf "| %-44s | %10.0f | %17s | %7s | %7s |\n", text, value, spread, (echo ? sprintf("%.1f%%", 100 * value / echo) : "-"), cpu }'
 }
 
 # latency TEXT NAME P50 P99 [P999 LATE] prints a line of the table of latencies.
@@ -136,4 +132,17 @@ print_sentences() {
 		name=$(basename "$file" .seconds)
 		echo "$name: $(median "$name" seconds) s, of $(tr '\n' ' ' <"$file")"
 	done
+}
+
+ratio_header() {
+	printf '\n| %-42s |  old median (range) |  new median (range) | new/old |\n' "$1"
+	echo "| ------------------------------------------ | ------------------: | ------------------: | ------: |"
+}
+
+# ratio_row TEXT SCENARIO FIELD prints the medians and ranges of both builds, and the median of each run's ratio.
+ratio_row() {
+	paste "$work/old-$2.$3" "$work/new-$2.$3" | awk '{ print $2 / $1 }' >"$work/ratio.$3"
+	awk -v text="$1" -v old="$(median "old-$2" "$3")" -v old_range="$(spread "old-$2" "$3")" \
+		-v new="$(median "new-$2" "$3")" -v new_range="$(spread "new-$2" "$3")" -v ratio="$(median ratio "$3")" \
+		'BEGIN { printf "| %-42s | %5.0f %13s | %5.0f %13s | %7.2f |\n", text, old, "(" old_range ")", new, "(" new_range ")", ratio }'
 }
