@@ -45,6 +45,8 @@ type Config struct {
 	Cluster state.Cluster
 	Store   *store.Store
 	Sender  provider.Sender
+	// StreamGap is optional; see dispatch.Options.
+	StreamGap func() time.Duration
 	// QuerierOf returns the client for querying the status of messages on a route. If QuerierOf
 	// is nil or returns nil, Sender makes these queries.
 	QuerierOf func(route string) provider.Querier
@@ -186,7 +188,7 @@ func New(cfg Config) (*Bridge, error) {
 		ByBizID: byBizID, QuerierOf: monitor.QuerierOf, AskEarly: cfg.AskEarly, Expire: beforePurge, Registerer: cfg.Registerer})
 	b.quality = quality.NewController(b.state, b.policy, cfg.Quality)
 	b.dispatcher = dispatch.NewDispatcher(dispatch.Options{Node: b.state, Policy: b.policy, Sender: b.cfg.Sender, Outcomes: b.outcomes,
-		Prefer: (&quality.Chooser{Store: cfg.Store}).Prefer, Carrier: journal.Carrier, Registerer: cfg.Registerer})
+		Prefer: (&quality.Chooser{Store: cfg.Store}).Prefer, Carrier: journal.Carrier, StreamGap: cfg.StreamGap, Registerer: cfg.Registerer})
 	b.secondWay = secondway.NewWatcher(b.state, b.policy, func() bool { return b.Paused() || b.outcomes.UncheckedBefore() != 0 }, cfg.Registerer)
 	b.secondWay.Ask = b.outcomes.AskNow
 	if cfg.Paused {

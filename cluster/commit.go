@@ -31,18 +31,23 @@ func (f *fsm) commit() error {
 	if err := f.fault.Get(); err != nil {
 		return err
 	}
-	f.fileMu.Lock()
-	defer f.fileMu.Unlock()
+	defer f.lockStore()()
+	if f.pending.Load() == 0 {
+		return nil
+	}
 	begin := time.Now()
 	f.commitBegan.Store(&begin)
 	defer f.commitBegan.Store(nil)
+	f.stream.beginCommit()
+	defer f.stream.endCommit()
+	f.step(stepCommit)
 	was, _ := f.store.Applied()
 	if err := f.store.Commit(); err != nil {
 		return f.fault.Fail(fmt.Errorf("state file: %w", err))
 	}
+	f.size.Store(0)
+	f.pending.Store(0)
 	if now, _ := f.store.Applied(); now != was {
-		f.size.Store(0)
-		f.pending.Store(0)
 		f.committed.Store(new(time.Now()))
 		f.commits.Add(1)
 		f.applyTime.Add(int64(time.Since(begin)))
@@ -95,10 +100,13 @@ func (f *fsm) gapLeft() time.Duration {
 }
 
 // gap returns the time between the last commit and the next. This time depends on the number
-// and size of the uncommitted entries.
+// and size of the uncommitted entries, and is longer during a stream.
 func (f *fsm) gap() time.Duration {
 	if f.size.Load() > smallCommitBytes || store.ResponsesMayWait(f.store) {
 		return commitGap
+	}
+	if gap := f.stream.gap(); gap > 0 {
+		return gap
 	}
 	return min(max(time.Duration(f.pending.Load())*gapPerEntry, commitGap), maxCommitGap)
 }

@@ -167,6 +167,10 @@ type Config struct {
 	Listener net.Listener
 	Dial     func(addr string, timeout time.Duration) (net.Conn, error)
 
+	// SyncDelay simulates a slow disk in tests. It is added to each sync of the Raft log's entries
+	// and of the state file.
+	SyncDelay time.Duration
+
 	// lateElectionWait is how long a transfer can still succeed after Raft has given it up. A successor
 	// with a slow disk starts its election late. Raft takes writes during this wait.
 	lateElectionWait time.Duration
@@ -202,7 +206,7 @@ func (c Config) withDefaults() Config {
 		c.Now = time.Now
 	}
 	if c.step == nil {
-		c.step = func(string) {}
+		c.step = delaySyncs(c.SyncDelay)
 	}
 	if c.Listener != nil && c.Addr == "" {
 		c.Addr = c.Listener.Addr().String()

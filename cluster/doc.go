@@ -17,7 +17,8 @@
 //     final, so Accept, Report and Delivered commands are answered at this point.
 //   - The store commits the changes to the state file within 70 ms, or at once if a caller
 //     waits (commit.go). All other commands are answered at this point, because their proposers
-//     read the store next.
+//     read the store next. During a stream of submits on a slow disk, the leader commits less
+//     often, and also answers a successful Finish command early (stream.go).
 //
 // If an error of Propose wraps store.ErrNotProposed, the command never entered the log. After
 // any other error the outcome is unknown, because a later leader may still commit the command.

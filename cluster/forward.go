@@ -73,8 +73,7 @@ func (n *Node) answerPropose(ctx context.Context, _ string, encoded []byte) ([]b
 	if err != nil {
 		return encodeOutcome(nil, notProposed(err)), nil
 	}
-	_, accept := cmd.(*store.Accept)
-	res, err := n.proposeHere(ctx, n.lead.current(), encoded, accept)
+	res, err := n.proposeHere(ctx, n.lead.current(), encoded, traitsOf(cmd))
 	return encodeOutcome(res, err), nil
 }
 

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"sync"
 	"sync/atomic"
 	"syscall"
 	"time"
@@ -32,9 +31,12 @@ type fsm struct {
 	// if the proposer must wait for that write.
 	decided func(l *raft.Log, r store.Result) (awaited bool)
 
-	// fileMu serializes the methods commit and install. In this struct, a commit is a write to
-	// the state file, not a Raft commit.
-	fileMu      sync.Mutex
+	stream *stream
+
+	// storeLock serializes the methods stage, commit and install. It is a channel of capacity 1,
+	// because a wait for a mutex would stop the fake time of tests with a slow disk. In this
+	// struct, a commit is a write to the state file, not a Raft commit.
+	storeLock   chan struct{}
 	commitBegan atomic.Pointer[time.Time] // time at which the running commit began, or nil
 
 	staged    chan struct{}             // tells commitLoop about uncommitted changes (capacity 1)
@@ -50,16 +52,29 @@ type fsm struct {
 }
 
 func newFSM(st *store.Store, f *raftlog.Fault, step func(string)) *fsm {
-	return &fsm{store: st, fault: f, step: step, staged: make(chan struct{}, 1), progress: progress{trigger: make(chan struct{}, 1)}}
+	return &fsm{
+		store:     st,
+		fault:     f,
+		step:      step,
+		stream:    &stream{store: st},
+		storeLock: make(chan struct{}, 1),
+		staged:    make(chan struct{}, 1),
+		progress:  progress{trigger: make(chan struct{}, 1)},
+	}
+}
+
+func (f *fsm) lockStore() (unlock func()) {
+	f.storeLock <- struct{}{}
+	return func() { <-f.storeLock }
 }
 
 // ApplyBatch implements raft.BatchingFSM. It applies the entries to the store in one
 // transaction. It also stores configuration entries, because Raft does not call
 // StoreConfiguration for a BatchingFSM.
 //
-// A majority of the nodes has the entries on disk, so the results are final. The store commands
-// Accept, Report and Delivered are therefore answered at once (see queue.decided). commitLoop
-// writes their changes to the state file later.
+// A majority of the nodes has the entries on disk, so the results are final. Some commands, such as
+// Accept, are therefore answered at once (see queue.decided). commitLoop writes their changes to
+// the state file later.
 //
 // Readers see a change only after that write. So this node's other proposals wait for the
 // write. Otherwise the dispatcher could start sending a message, still see it as due, and send
@@ -123,6 +138,7 @@ func (f *fsm) stage(logs []*raft.Log) ([]store.Result, error) {
 	}
 	begin := time.Now()
 	defer func() { f.applyTime.Add(int64(time.Since(begin))) }()
+	defer f.lockStore()()
 	results, err := f.store.Stage(entries)
 	if err == nil {
 		f.size.Add(int64(size))
@@ -223,8 +239,7 @@ func (f *fsm) confirm(meta *raft.SnapshotMeta) error {
 
 // install replaces the state file with the received file.
 func (f *fsm) install(received *receivedSource) error {
-	f.fileMu.Lock()
-	defer f.fileMu.Unlock()
+	defer f.lockStore()()
 	f.step(stepRestore)
 	err := f.store.RestoreFile(received.Name())
 	if errors.Is(err, syscall.EXDEV) { // the file is on a different file system, so copy it

@@ -321,7 +321,7 @@ func (n *Node) genesis(r *leaderTerm) error {
 // never forwarded to a later leader, because it could be outdated by then.
 func (n *Node) commit(r *leaderTerm, cmd store.Command) (store.Result, error) {
 	p := &proposal{encoded: store.Encode(0, cmd), term: r, done: make(chan struct{})}
-	if err := n.queue.add(p, false); err != nil {
+	if err := n.queue.add(p); err != nil {
 		return nil, err
 	}
 	select {

@@ -87,6 +87,7 @@ func Start(cfg Config, st *store.Store) (*Node, error) {
 	n.queue = newQueue(cfg, st)
 	n.fsm = newFSM(st, n.fault, cfg.step)
 	n.fsm.decided = n.queue.decided
+	n.queue.stream = n.fsm.stream
 	n.queue.lead = n.lead
 	n.reach = &reachability{node: n, unreached: make(map[string]time.Time)}
 	if err := n.start(); err != nil {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -26,9 +27,8 @@ func (n *Node) Propose(ctx context.Context, cmd store.Command) (store.Result, er
 		n.queue.refused.Add(1)
 		return nil, notProposed(err)
 	}
-	_, accept := cmd.(*store.Accept)
-	own := leaderOnly(cmd)
-	if err := n.queue.room(accept); err != nil { // check early to avoid needless encoding
+	how := traitsOf(cmd)
+	if err := n.queue.room(how.accept); err != nil { // check early to avoid needless encoding
 		n.queue.refused.Add(1)
 		return nil, notProposed(err)
 	}
@@ -40,8 +40,8 @@ func (n *Node) Propose(ctx context.Context, cmd store.Command) (store.Result, er
 	until := time.Now().Add(n.cfg.EnqueueTimeout)
 	for {
 		seen := n.viewLeader()
-		res, err := n.proposeOnce(ctx, seen, encoded, route{accept: accept, own: own})
-		if errors.Is(err, store.ErrNotProposed) && errors.Is(err, ErrNotLeader) && !own && n.awaitLeader(ctx, seen, until) {
+		res, err := n.proposeOnce(ctx, seen, encoded, how)
+		if errors.Is(err, store.ErrNotProposed) && errors.Is(err, ErrNotLeader) && !how.own && n.awaitLeader(ctx, seen, until) {
 			continue
 		}
 		if errors.Is(err, store.ErrNotProposed) {
@@ -51,17 +51,35 @@ func (n *Node) Propose(ctx context.Context, cmd store.Command) (store.Result, er
 	}
 }
 
-// A route says how a command may be proposed. The field "accept" marks a store.Accept command,
-// which adds new messages. Under load, these commands are refused first. The field "own" marks
-// a command that a follower must not forward to the leader.
-type route struct{ accept, own bool }
+// traits holds the facts about a command that decide how it is proposed and answered.
+type traits struct {
+	own         bool // a follower must not forward it to the leader
+	accept      bool // it adds new messages, so it is refused first under load
+	urgent      bool // one of those messages is urgent
+	allAccepted bool // it is a Finish command, and the provider has accepted all of its calls
+}
 
-func (n *Node) proposeOnce(ctx context.Context, seen leaderView, encoded []byte, how route) (store.Result, error) {
+func traitsOf(cmd store.Command) traits {
+	t := traits{own: leaderOnly(cmd)}
+	switch cmd := cmd.(type) {
+	case *store.Accept:
+		t.accept = true
+		for i := range cmd.Messages {
+			t.urgent = t.urgent || cmd.Messages[i].Message.Urgent
+		}
+	case *store.Finish:
+		isNotAccepted := func(o store.Outcome) bool { return o.Kind != store.OutcomeAccepted }
+		t.allAccepted = !slices.ContainsFunc(cmd.Outcomes, isNotAccepted)
+	}
+	return t
+}
+
+func (n *Node) proposeOnce(ctx context.Context, seen leaderView, encoded []byte, how traits) (store.Result, error) {
 	switch {
 	case n.ending.Load():
 		return nil, notProposed(ErrShutdown)
 	case seen.own != nil:
-		return n.proposeHere(ctx, seen.own, encoded, how.accept)
+		return n.proposeHere(ctx, seen.own, encoded, how)
 	case how.own || seen.leader == "" || seen.leader == n.cfg.NodeID:
 		return nil, notProposed(n.queue.notLeading())
 	}
@@ -81,8 +99,8 @@ func (n *Node) allowed(cmd store.Command) error {
 }
 
 // proposeHere proposes an encoded command on this node, in the term r, and waits for the outcome.
-func (n *Node) proposeHere(ctx context.Context, r *leaderTerm, encoded []byte, accept bool) (store.Result, error) {
-	p, err := n.queue.propose(ctx, r, encoded, accept)
+func (n *Node) proposeHere(ctx context.Context, r *leaderTerm, encoded []byte, how traits) (store.Result, error) {
+	p, err := n.queue.propose(ctx, r, encoded, how)
 	if err != nil {
 		return nil, notProposed(err)
 	}

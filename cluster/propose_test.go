@@ -186,7 +186,7 @@ func TestAbandonedProposalIsUnknown(t *testing.T) {
 		// Start as many blocked batches as the node allows, so that new proposals stay queued.
 		for range roundsInFlight {
 			p := &proposal{call: blocked, term: r, done: make(chan struct{})}
-			if err := s.node.queue.add(p, false); err != nil {
+			if err := s.node.queue.add(p); err != nil {
 				t.Fatal(err)
 			}
 			eventually(t, "the batch to be passed to Raft", func() bool {

@@ -27,10 +27,11 @@ const maxRoundBytes = 512 << 10
 // A queue passes proposals to Raft in timestamp order, and delivers their outcomes. It has two
 // goroutines, queue.pump and queue.deliverOutcomes. queue.stop ends both.
 type queue struct {
-	cfg   Config
-	raft  *raft.Raft
-	store *store.Store
-	lead  *leadership
+	cfg    Config
+	raft   *raft.Raft
+	store  *store.Store
+	lead   *leadership
+	stream *stream
 
 	mu         sync.Mutex
 	pending    []*proposal // guarded by mu; proposals that were not passed to Raft yet
@@ -64,6 +65,7 @@ type queue struct {
 // commands.
 type proposal struct {
 	encoded []byte             // encoded command, without a timestamp yet
+	traits  traits             // of the command
 	call    func() raft.Future // Raft call that runs instead of a command
 	term    *leaderTerm        // the Raft term in which the proposal was made
 
@@ -107,7 +109,7 @@ func newQueue(cfg Config, st *store.Store) *queue {
 
 // propose waits until this node is ready to act as leader in term r. Then it adds an encoded
 // command to the queue. If it returns an error, nothing was added.
-func (q *queue) propose(ctx context.Context, r *leaderTerm, encoded []byte, accept bool) (*proposal, error) {
+func (q *queue) propose(ctx context.Context, r *leaderTerm, encoded []byte, how traits) (*proposal, error) {
 	if len(encoded) > maxCommandBytes {
 		return nil, fmt.Errorf("%w: %d bytes", ErrTooLarge, len(encoded))
 	}
@@ -116,29 +118,29 @@ func (q *queue) propose(ctx context.Context, r *leaderTerm, encoded []byte, acce
 	} else if err != nil {
 		return nil, err
 	}
-	p := &proposal{encoded: encoded, term: r, done: make(chan struct{})}
-	return p, q.add(p, accept)
+	p := &proposal{encoded: encoded, traits: how, term: r, done: make(chan struct{})}
+	return p, q.add(p)
 }
 
 // do queues a Raft call in term r and waits for its outcome. The wait also ends if this node
 // loses leadership.
 func (q *queue) do(r *leaderTerm, call func() raft.Future) error {
 	p := &proposal{call: call, term: r, done: make(chan struct{})}
-	if err := q.add(p, false); err != nil {
+	if err := q.add(p); err != nil {
 		return err
 	}
 	<-p.done
 	return p.err
 }
 
-func (q *queue) add(p *proposal, accept bool) error {
+func (q *queue) add(p *proposal) error {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	if q.closed {
 		return ErrShutdown
 	}
 	if p.encoded != nil {
-		if err := q.room(accept); err != nil {
+		if err := q.room(p.traits.accept); err != nil {
 			return err
 		}
 	}
@@ -301,9 +303,8 @@ func (q *queue) handToRaft(p *proposal) {
 }
 
 // The method "decided" gets the result of each log entry before the store commits its
-// transaction. It ignores entries that other nodes proposed. The proposer of an Accept, Report
-// or Delivered command gets the result at once. Other proposers must wait for the store's
-// commit, and the method then returns true.
+// transaction. It ignores entries that other nodes proposed. It returns true if the proposer must
+// wait for the store's commit. Otherwise the proposer gets the result at once.
 //
 // Raft does not copy a command's bytes, so their memory address identifies the proposal.
 func (q *queue) decided(l *raft.Log, r store.Result) (awaited bool) {
@@ -311,12 +312,24 @@ func (q *queue) decided(l *raft.Log, r store.Result) (awaited bool) {
 	if p == nil {
 		return false
 	}
+	if p.traits.accept {
+		q.stream.noteAccept(p.traits.urgent)
+	}
+	if !q.answersEarly(p, r) {
+		return true
+	}
+	p.tell(r, nil)
+	return false
+}
+
+// answersEarly reports whether p gets its result before readers of the store see its changes.
+// A Finish command with a failed call never does, because the dispatcher then reads the retry.
+func (q *queue) answersEarly(p *proposal, r store.Result) bool {
 	switch r.(type) {
 	case *store.AcceptResult, *store.ReportResult, *store.DeliveredResult:
-		p.tell(r, nil)
-		return false
+		return true
 	}
-	return true
+	return p.traits.allAccepted && q.stream.gap() > 0
 }
 
 // take removes the proposal with these bytes from q.handed and returns it. It returns nil if

@@ -3,6 +3,7 @@ package dispatch
 import (
 	"context"
 	"sync/atomic"
+	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 	"golang.org/x/sync/errgroup"
@@ -25,6 +26,9 @@ type Options struct {
 
 	// Carrier names the carrier of a phone, for a message of the class. It is optional.
 	Carrier func(phone, class string) string
+	// StreamGap returns how long the cluster currently postpones writes of the state file, as
+	// cluster.Node.StreamGap does. It is optional.
+	StreamGap func() time.Duration
 }
 
 // A Dispatcher sends accepted messages when they are due. It is active only on the cluster's
@@ -40,6 +44,8 @@ type Dispatcher struct {
 	paused   pauseall.State
 	turn     chan struct{}              // taken for a round or a Hold (capacity 1)
 	leading  atomic.Pointer[leadership] // nil while this node does not lead
+
+	streamGap func() time.Duration
 }
 
 // NewDispatcher returns a Dispatcher that is idle until Lead is called.
@@ -48,6 +54,10 @@ func NewDispatcher(o Options) *Dispatcher {
 	d.carrier = o.Carrier
 	d.turn = make(chan struct{}, 1)
 	d.paused.Policy = o.Policy
+	d.streamGap = o.StreamGap
+	if d.streamGap == nil {
+		d.streamGap = func() time.Duration { return 0 }
+	}
 	if o.Registerer != nil {
 		o.Registerer.MustRegister(newRouteGauges(d))
 	}

@@ -49,7 +49,8 @@ func (dr *roundPlan) drained() bool {
 }
 
 // awaitMoreMessages delays the next Begin command if these commands are frequent. It waits
-// until another message is accepted, but at most for one interval.
+// until another message is accepted, but at most for one interval. During a stream of submits on a
+// slow disk, new messages appear only after a gap, so it always waits, for at most two gaps.
 //
 // The wait ignores messages that arrived during the previous commit. Otherwise a tiny Begin
 // command would immediately follow each commit.
@@ -58,18 +59,38 @@ func (l *leadership) awaitMoreMessages(ctx context.Context) {
 	if store.ResponsesMayWait(l.node.Store) {
 		interval = urgentInterval
 	}
-	if l.beginRate.take(interval) == 0 {
+	isFrequent := l.beginRate.take(interval) > 0
+	if !isFrequent && !l.yieldsToStream() {
 		return
 	}
 	select {
 	case <-l.queued:
 	default:
 	}
-	select {
-	case <-l.queued:
-	case <-time.After(interval):
-	case <-ctx.Done():
+	until := time.Now().Add(2 * l.streamGap())
+	for wait := interval; wait > 0; wait = min(interval, time.Until(until)) {
+		select {
+		case <-l.queued:
+			return
+		case <-ctx.Done():
+			return
+		case <-time.After(wait):
+		}
+		if !l.yieldsToStream() {
+			return
+		}
 	}
+}
+
+// yieldsToStream reports whether the next Begin command should wait for the cluster's next write of
+// the state file. A code can be due without having ended the stream, for example as a retry.
+func (l *leadership) yieldsToStream() bool {
+	if l.streamGap() == 0 {
+		return false
+	}
+	dueAt, found, err := l.node.Store.NextDue(store.ActionUrgent, -1)
+	urgentIsDue := found && dueAt <= l.node.Clock().UnixMilli()
+	return err == nil && !urgentIsDue
 }
 
 // nextBatch returns the outcomes for one Finish command, starting with the given outcome. If

@@ -126,6 +126,52 @@ func checkPausesBetweenBegins(t *testing.T, responseWaits bool, want time.Durati
 	})
 }
 
+func TestDrainedRoundYieldsToAStream(t *testing.T) {
+	const gap = 400 * time.Millisecond
+	code := func(dueIn time.Duration) func(*rig) {
+		return func(r *rig) {
+			s := r.submission("main", "知x", 1)
+			s.Message.Urgent = true
+			s.Message.SendAt = r.node.Now().Add(dueIn).UnixMilli()
+			r.commit([]store.Submission{s})
+		}
+	}
+	notification := func(r *rig) { r.acceptTo("main", "知x", 1) }
+	nextCommit := func(r *rig) { time.AfterFunc(gap, func() { notification(r) }) }
+	for _, tt := range []struct {
+		name   string
+		lasts  time.Duration // the stream
+		before func(*rig)
+		want   time.Duration
+	}{
+		{"no stream", 0, notification, 0},
+		{"a commit shows new messages", time.Hour, nextCommit, gap},
+		{"a message arrived during the Begin command", time.Hour, notification, 2 * gap},
+		{"the stream ends", groupInterval * 3 / 2, notification, 2 * groupInterval},
+		{"a code is due", time.Hour, code(0), 0},
+		{"a code becomes due", time.Hour, code(groupInterval * 5 / 2), 3 * groupInterval},
+	} {
+		inRigWith(t, tt.name, rigPolicy, func(t *testing.T, r *rig) {
+			queued, stop := r.node.Store.Watch(store.WatchSend)
+			defer stop()
+			r.queued = queued
+			began := time.Now()
+			r.streamGap = func() time.Duration {
+				if time.Since(began) < tt.lasts {
+					return gap
+				}
+				return 0
+			}
+			tt.before(r)
+			r.awaitMoreMessages(t.Context())
+			if got := time.Since(began); got != tt.want {
+				t.Errorf("the dispatcher waited %v, want %v", got, tt.want)
+			}
+			pass(0)
+		})
+	}
+}
+
 func TestOutcomeIsUrgentIfNoQueryCanRecoverIt(t *testing.T) {
 	for kind, want := range map[string]bool{
 		configs.KindDysmsapi: false, configs.RouteDryRun: false,

@@ -40,6 +40,7 @@ type leadership struct {
 	queues    phoneQueues
 	queued    <-chan struct{} // signals new messages to send
 	beginRate commandRate
+	streamGap func() time.Duration // see Options
 }
 
 func newLeadership(d *Dispatcher) *leadership {
@@ -53,6 +54,8 @@ func newLeadership(d *Dispatcher) *leadership {
 		planner:  &planner{node: d.node, current: d.policy, routes: routes, results: d.outcomes, prefer: d.prefer, newest: newNewest(d.node)},
 		cpuLimit: newCPULimit(),
 		queues:   make(phoneQueues),
+
+		streamGap: d.streamGap,
 	}
 }
 

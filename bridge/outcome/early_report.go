@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"smppbridge/bridge/state"
-	"smppbridge/store"
 )
 
 // A delivery report can arrive before the API's answer to the call is committed. That answer
@@ -59,16 +58,8 @@ func (o *Outcomes) adoptNew(ctx context.Context, seen uint64) (uint64, error) {
 			return seen, err
 		}
 		last := list[len(list)-1].Orphan
-		cmd := &store.Report{}
-		for _, r := range list {
-			if r.Attempt, r.Number = o.attempts.find(&r); r.Number != 0 {
-				cmd.Reports = append(cmd.Reports, r)
-			}
-		}
-		if len(cmd.Reports) > 0 {
-			if err := o.CommitReports(ctx, cmd); err != nil {
-				return seen, fmt.Errorf("commit early reports up to position %d: %w", last, err)
-			}
+		if err := o.commitMatching(ctx, list); err != nil {
+			return seen, fmt.Errorf("commit early reports up to position %d: %w", last, err)
 		}
 		seen = last
 	}

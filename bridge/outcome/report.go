@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	"smppbridge/bridge/provider"
@@ -58,7 +59,7 @@ func (o *Outcomes) Report(ctx context.Context, reports []provider.IncomingReport
 type attemptFinder struct{ node *state.Node }
 
 // findAgain retries the delivery reports that matched no API call. This node may lag, so
-// findAgain first catches up with the leader. If catching up fails, the reports are committed
+// findAgain first catches up with the leader. If catching up fails, the reports stay
 // unmatched, and the leader matches them later.
 func (af *attemptFinder) findAgain(ctx context.Context, cmd *store.Report) {
 	if err := af.node.CatchUp(ctx); err != nil {
@@ -152,18 +153,30 @@ func memberOf(a *store.Attempt, phone string) (store.AttemptID, store.Number) {
 // looks up the stored reports with the given BizIds. Each report that now matches a message is
 // committed.
 func (o *Outcomes) Adopt(ctx context.Context, bizIDs []string) error {
-	cmd := &store.Report{}
+	var early []store.DeliveryReport
 	for _, bizID := range bizIDs {
 		orphans, err := o.node.Store.Orphans(bizID)
 		if err != nil {
 			return fmt.Errorf("read early reports: %w", err)
 		}
-		for _, r := range orphans {
-			if r.Attempt, r.Number = o.attempts.find(&r); r.Number != 0 {
-				cmd.Reports = append(cmd.Reports, r)
-			}
-		}
+		early = append(early, orphans...)
 	}
+	return o.commitMatching(ctx, early)
+}
+
+// commitMatching commits the early reports that now match a message. If one does not, it catches up
+// once, because a Finish command can be answered before the store shows its BizIds.
+func (o *Outcomes) commitMatching(ctx context.Context, early []store.DeliveryReport) error {
+	cmd := &store.Report{Reports: early}
+	for i := range cmd.Reports {
+		d := &cmd.Reports[i]
+		d.Attempt, d.Number = o.attempts.find(d)
+	}
+	isUnmatched := func(d store.DeliveryReport) bool { return d.Number == 0 }
+	if slices.ContainsFunc(cmd.Reports, isUnmatched) {
+		o.attempts.findAgain(ctx, cmd)
+	}
+	cmd.Reports = slices.DeleteFunc(cmd.Reports, isUnmatched)
 	if len(cmd.Reports) == 0 {
 		return nil
 	}

@@ -2,6 +2,7 @@ package outcome
 
 import (
 	"testing"
+	"time"
 
 	"smppbridge/store"
 )
@@ -19,6 +20,30 @@ func TestEarlyReportIsMatchedAfterItsCommit(t *testing.T) {
 			t.Errorf("end = %v, err = %v; want delivered and no error", got, err)
 		}
 	})
+}
+
+// During a stream of submits, a Finish command is answered before the store shows its BizId.
+func TestEarlyReportIsMatchedBeforeTheStoreShowsTheFinish(t *testing.T) {
+	for name, search := range map[string]func(*rig) error{
+		"Adopt": func(r *rig) error { return r.Adopt(r.t.Context(), []string{"7^0"}) },
+		"the leader's scan": func(r *rig) error {
+			_, err := r.adoptNew(r.t.Context(), 0)
+			return err
+		},
+	} {
+		inRig(t, name, func(t *testing.T, r *rig) {
+			m := rigMessage()
+			running := r.call("api", store.Outcome{}, m)
+			r.apply(&store.Report{Reports: []store.DeliveryReport{{BizID: "7^0", Phone: m.Phone, Ending: store.EndDelivered}}})
+			r.cluster.ShowLate(time.Second)
+			r.apply(&store.Finish{Outcomes: []store.Outcome{{Attempt: running.ID, Kind: store.OutcomeAccepted, BizID: "7^0"}}})
+			err := search(r)
+			time.Sleep(2 * time.Second)
+			if got := r.item(running.Members[0].Number).Status.Ending; got != store.EndDelivered || err != nil {
+				t.Errorf("end = %v, err = %v; want delivered and no error", got, err)
+			}
+		})
+	}
 }
 
 func TestReportWithoutAPhoneFitsNoMemberOfABatch(t *testing.T) {

@@ -109,8 +109,9 @@ func (c *Cluster) Decide(f func(store.Command) Fate) {
 	c.fate = f
 }
 
-// ShowLate delays the effect of the store commands Accept, Report and Delivered. Propose still
-// returns immediately, but readers of the store see the changes only after the delay.
+// ShowLate delays the effect of the store commands Accept, Report and Delivered, and of a Finish
+// whose calls were all accepted. Propose still returns immediately, but readers of the store see
+// the changes only after the delay.
 func (c *Cluster) ShowLate(late time.Duration) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -183,12 +184,9 @@ func (c *Cluster) Apply(cmd store.Command) (store.Result, error) {
 	defer c.mu.Unlock()
 	c.index++
 	apply := c.Store.Apply
-	switch cmd.(type) {
-	case *store.Accept, *store.Report, *store.Delivered:
-		if c.late > 0 {
-			apply = c.Store.Stage
-			time.AfterFunc(c.late, func() { c.Store.Commit() })
-		}
+	if c.late > 0 && mayShowLate(cmd) {
+		apply = c.Store.Stage
+		time.AfterFunc(c.late, func() { c.Store.Commit() })
 	}
 	b := store.Encode(c.Now().UnixMilli(), cmd)
 	res, err := apply([]store.Entry{{Index: c.index, Term: 1, Command: b}})
@@ -196,6 +194,17 @@ func (c *Cluster) Apply(cmd store.Command) (store.Result, error) {
 		return nil, err
 	}
 	return res[0], nil
+}
+
+// mayShowLate reports whether a real leader can answer cmd before its store shows the changes.
+func mayShowLate(cmd store.Command) bool {
+	switch cmd := cmd.(type) {
+	case *store.Accept, *store.Report, *store.Delivered:
+		return true
+	case *store.Finish:
+		return !slices.ContainsFunc(cmd.Outcomes, func(o store.Outcome) bool { return o.Kind != store.OutcomeAccepted })
+	}
+	return false
 }
 
 // Lead implements state.Cluster: this node leads from its start.

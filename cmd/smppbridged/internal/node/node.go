@@ -314,6 +314,7 @@ func (n *Node) startBridge(start context.Context) error {
 		Tracer:     n.spans,
 		Quality:    qualityOptions(n),
 		HandOver:   n.Cluster.Transfer,
+		StreamGap:  n.Cluster.StreamGap,
 		Retention:  n.opts.Retention.Std(),
 		Paused:     n.opts.Paused,
 		Log:        n.log,

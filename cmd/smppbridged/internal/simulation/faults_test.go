@@ -26,8 +26,16 @@ func (s *simulation) disturbNodes(ctx context.Context, d *dice) {
 			victim = slices.Index(nodes[:], s.leader())
 		}
 		// The fault strikes while these messages are between their steps.
-		s.traffic.burst(d)
+		if s.has(slowDisks) {
+			s.traffic.begin(d, s.traffic.sendList)
+			time.Sleep(d.duration(600*ms, sec))
+		} else {
+			s.traffic.burst(d)
+		}
 		time.Sleep(d.duration(0, pick(d, 4*s.latency, 4*s.latency, 8*s.latency+100*ms)))
+		if s.members()[victim].Cluster.StreamGap() > 0 {
+			s.locked(func() { s.faultsInStreams++ })
+		}
 		faults[kind](d, victim)
 	}
 	<-ctx.Done()

@@ -67,6 +67,7 @@ func TestSimulation(t *testing.T) {
 	}
 	checkReach(t, runs)
 	checkHandoverIsReached(t, runs)
+	checkStreamIsReached(t, runs)
 }
 
 const (
@@ -97,8 +98,19 @@ func checkHandoverIsReached(t *testing.T, runs []coverage) {
 	}
 }
 
+func checkStreamIsReached(t *testing.T, runs []coverage) {
+	faults := 0
+	for _, r := range runs {
+		faults += r.FaultsInStreams
+	}
+	t.Logf("%d faults struck the leader during a stream of submits", faults)
+	if len(runs) >= fullSweep && faults == 0 {
+		t.Error("no seed has reached a fault during a stream")
+	}
+}
+
 func TestFixedSeedsCoverTheFeatures(t *testing.T) {
-	features := []feature{slowRoutes, internalErrors, keptTexts, apiCut}
+	features := []feature{slowRoutes, internalErrors, keptTexts, apiCut, slowDisks}
 	for _, c := range chances {
 		features = append(features, c.feature)
 	}

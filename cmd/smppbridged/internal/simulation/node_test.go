@@ -125,6 +125,9 @@ func (n *daemon) adjustCluster(cfg *cluster.Config) {
 	if n.sim.has(shortLog) { // A node that was down then catches up by a snapshot.
 		cfg.SegmentBytes, cfg.MaxLogAge = 64<<10, 2*sec
 	}
+	if n.sim.has(slowDisks) {
+		cfg.SyncDelay = slowSync
+	}
 	if cfg.Bootstrap = n.number <= 3; cfg.Bootstrap {
 		for number := 1; number <= 3; number++ {
 			peer := machine{number: number}

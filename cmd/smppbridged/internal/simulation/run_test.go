@@ -40,12 +40,14 @@ type simulation struct {
 	mu    sync.Mutex // guards the fields below, and all records of the history
 	nodes [3]*daemon
 	history
+	faultsInStreams int
 }
 
 // A coverage tells what a run has tested.
 type coverage struct {
 	Reach              reach
 	APICuts, Handovers int // the cuts from the API, and those after which another node has sent
+	FaultsInStreams    int // the faults that struck a leader while it postponed its commits
 }
 
 func simulate(t *testing.T, w *world, dir string) coverage {
@@ -113,7 +115,12 @@ func simulate(t *testing.T, w *world, dir string) coverage {
 	j := newJudge(s)
 	j.run()
 	t.Log(s.summary())
-	return coverage{Reach: j.measureReach(), APICuts: len(j.apiCuts()), Handovers: count(j.apiCuts(), j.successorSends)}
+	return coverage{
+		Reach:           j.measureReach(),
+		APICuts:         len(j.apiCuts()),
+		Handovers:       count(j.apiCuts(), j.successorSends),
+		FaultsInStreams: s.faultsInStreams,
+	}
 }
 
 // found starts the cluster, which takes its first policy from the nodes' options.

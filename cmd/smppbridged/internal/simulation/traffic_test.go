@@ -182,6 +182,17 @@ func (t *traffic) burst(d *dice) {
 	}
 }
 
+// sendList submits notifications one at a time, until one is not accepted.
+func (t *traffic) sendList(d *dice) {
+	for range 40 {
+		m := t.plain(listAccount, notice, t.newPhone(goodSuffix))
+		t.clients[listAccount].submit(d, m)
+		if !m.accepted() {
+			return
+		}
+	}
+}
+
 // flood gives one account a backlog of several seconds on a slow route. It prefers an account without
 // limits and a class without batches, because only these have a backlog.
 func (t *traffic) flood(d *dice) {

@@ -91,6 +91,7 @@ const (
 	blackout   feature = "a blackout"
 	apiCut     feature = "a cut from the API" // of the leader alone
 	shortLog   feature = "a short log"
+	slowDisks  feature = "slow disks"  // and a client that sends lists with a window of 1
 	longCalm   feature = "a long calm" // the nodes run until the last report has come
 
 	// Faults of the clients.
@@ -210,6 +211,8 @@ const (
 	ackWithin       = 3 * sec
 	callTimeout     = 2 * sec
 	password        = "secret"
+	slowSync        = 15 * ms
+	listAccount     = 3
 )
 
 func drawWorld(seed uint64) *world {
@@ -239,6 +242,9 @@ func drawWorld(seed uint64) *world {
 		w.features = append(w.features, keptTexts)
 		w.first.accounts[1].keep, w.first.accounts[2].keep = true, true
 	}
+	if seed%8 == 5 { // never with slowRoutes, whose deadlines assume that a commit needs no disk time
+		w.addSlowDisks()
+	}
 	for c := range w.first.classes {
 		w.first.classes[c] = drawClass(d, class(c))
 	}
@@ -247,6 +253,18 @@ func drawWorld(seed uint64) *world {
 		codes.validity, codes.resend = 2*time.Minute, codes.resend && d.percent(30)
 	}
 	return w
+}
+
+// addSlowDisks also removes what would prevent a stream of submits: a network that is slower than
+// the disks, responses that wait for the provider, and the limits of the list's account.
+func (w *world) addSlowDisks() {
+	w.features = append(w.features, slowDisks)
+	w.latency = min(w.latency, 3*ms)
+	for i := range w.first.accounts {
+		w.first.accounts[i].ack = false
+	}
+	sender := &w.first.accounts[listAccount]
+	sender.rate, sender.window, sender.quota = 0, 0, 0
 }
 
 func chinaTime(year int, month time.Month, day, hour int) time.Time {
