@@ -13,6 +13,9 @@ import (
 // started message must also end before its deadline, or its recipient gets a fragment. README.md
 // has the rules.
 
+// overloadLasts outlasts the repeats of a message's parts, with the default timeout.
+const overloadLasts = 20 * time.Second
+
 // A partsLoad is what concatenated messages demand of an SMPP route.
 type partsLoad struct {
 	throttled int // calls in flight of which the SMSC has throttled a later part
@@ -99,11 +102,16 @@ func (p *plannedMessage) partsOn(r *policy.Route) int {
 }
 
 // waitsForParts reports whether p is concatenated on route r, and must wait until the throttled
-// messages there have ended. Urgent classes never wait, because the SMSC may be throttling only one
-// recipient. The caller must hold s.mu.
+// messages there have ended. The caller must hold s.mu.
+//
+// The cause may be only their recipients' full queues, so an urgent class waits only if the SMSC is
+// overloaded: it throttles the later parts of several messages, and new messages too.
 func (s *routeStates) waitsForParts(p *plannedMessage, r *policy.Route) bool {
-	if p.template.ClassRules.Urgent {
+	x := s.get(r)
+	if x.parts.throttled == 0 || p.partsOn(r) <= 1 {
 		return false
 	}
-	return s.get(r).parts.throttled > 0 && p.partsOn(r) > 1
+	throttlesNewMessages := x.rate.halved && s.node.Steady().Sub(x.rate.at) < overloadLasts
+	isOverloaded := x.parts.throttled > 1 && throttlesNewMessages
+	return isOverloaded || !p.template.ClassRules.Urgent
 }

@@ -66,14 +66,37 @@ func TestNoFragmentAtLimitedSMSC(t *testing.T) {
 	}
 }
 
-// Codes do not wait for throttled parts, so a burst of them competes for the SMSC's rate.
 func TestBurstOfLongCodesLeavesNoFragment(t *testing.T) {
 	inPartsRig(t, "5 a second", "qps: 1000", perSecond(5), func(t *testing.T, r *partsRig) {
+		r.notices(mixedLengths(20)...)
 		for range 100 {
 			r.code(2)
 		}
 		r.wantAllWhole()
 	})
+}
+
+func TestLongCodeWaitsOnlyAtAnOverloadedSMSC(t *testing.T) {
+	for _, tt := range []struct {
+		name      string
+		throttled int
+		ago       time.Duration // since the SMSC throttled a new message
+		calls     int
+	}{
+		{"one message", 1, time.Second, 1},
+		{"several messages", 2, time.Second, 0},
+		{"new messages pass again", 2, overloadLasts, 1},
+	} {
+		inRigWith(t, tt.name, fmt.Sprintf(partsPolicy, "qps: 20"), func(t *testing.T, r *rig) {
+			(&partsRig{rig: r}).code(2)
+			x := r.stateOf("carrier")
+			x.parts.throttled = tt.throttled
+			x.rate.halve(20, r.node.Steady().Add(-tt.ago))
+			if got := len(r.planRound(1).calls); got != tt.calls {
+				t.Errorf("%d calls, want %d", got, tt.calls)
+			}
+		})
+	}
 }
 
 func TestCodeLeavesDuringListOfParts(t *testing.T) {
