@@ -1,0 +1,59 @@
+package volumetest
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"smppbridge/bridge/aliyun/aliyunsim"
+	"smppbridge/cluster"
+	"smppbridge/cmd/smppbridged/internal/node"
+	. "smppbridge/cmd/smppbridged/internal/nodetest"
+	"smppbridge/smpp"
+)
+
+func withSlowDisk(o *node.Options) {
+	adjust := o.Host.Cluster
+	o.Host.Cluster = func(cfg *cluster.Config) {
+		adjust(cfg)
+		cfg.SyncDelay = 20 * time.Millisecond
+	}
+}
+
+// A client on a follower waits for each response.
+func TestListOnSlowDisks(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		sim, addr := NewSimulator(t, func(c *aliyunsim.Config) { c.Reports.Delay = time.Second })
+		f := PrepareThreeAt(t, sim, addr, withSlowDisk)
+		f.Start()
+		leader, follower := f.Leader()
+		list, codes := follower.Bind("test", smpp.Transceiver), follower.Bind("otp", smpp.Transceiver)
+		ids := map[string]string{} // by phone
+		send := func(messages int) {
+			for range messages {
+				phone := fmt.Sprintf("139%08d", len(ids))
+				ids[phone] = list.MustSubmit(phone, "hello")
+			}
+		}
+		send(40)
+		before := leader.Cluster.Figures().Batches
+		send(100)
+		if commits := leader.Cluster.Figures().Batches - before; commits > 25 {
+			t.Errorf("100 messages needed %d commits, want at most 25", commits)
+		}
+
+		codes.MustSubmit(Phone, "您的验证码是"+PrivateCode+"，5分钟内有效，请勿泄露。")
+		Want(t, "the gap after a code", leader.Cluster.StreamGap(), time.Duration(0))
+
+		send(20)
+		Want(t, "a stream before the transfer", leader.Cluster.StreamGap() > 0, true)
+		f.HandOverTo(follower)
+		send(20)
+		for _, id := range ids {
+			list.Receipt(id)
+		}
+		for phone := range ids {
+			Want(t, "SMS to one recipient", follower.SMSCount(phone), 1)
+		}
+	})
+}
