@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -59,10 +60,6 @@ func (o *Outcomes) decideHeld(ctx context.Context, it *store.DueItem, a *store.A
 // message's possible routes cannot be queried.
 func (o *Outcomes) findHeld(ctx context.Context, it *store.DueItem, a *store.Attempt) (found provider.Found, own bool, err error) {
 	pol := o.policy.Load()
-	pauses, err := o.policy.LoadPauses()
-	if err != nil {
-		return found, false, err
-	}
 	acct := pol.Accounts[it.Message.Account]
 	var unasked error
 	since := min(a.Begun, it.Status.AcceptedAt)
@@ -95,7 +92,7 @@ func (o *Outcomes) findHeld(ctx context.Context, it *store.DueItem, a *store.Att
 			case !found.Known && s.Found.Known && mayBeCall(pol, s, m.TemplateCode):
 				found.WithoutOutID = &sent
 				continue
-			case !lost || !carries(pol, pauses, s, &m):
+			case !lost || !carries(pol, s, &m):
 				continue
 			}
 			if !found.Final {
@@ -135,11 +132,11 @@ func routesToSearch(pol *policy.Policy, a *store.Attempt) []string {
 }
 
 // carries reports whether an SMS has the template and all parameter values of m.
-func carries(pol *policy.Policy, pauses *policy.Pauses, s *provider.SentSMS, m *store.Message) bool {
+func carries(pol *policy.Policy, s *provider.SentSMS, m *store.Message) bool {
 	if m.TemplateCode != "" && sameTemplate(pol, s.Template, m.TemplateCode) {
-		return hasValues(s.Content, m)
+		return hasValues(s.Content, m) && !hasOtherNumbers(s.Content, pol.Templates[m.TemplateCode], m.Params)
 	}
-	return carriesAsSuccessor(pol, pauses, s, *m)
+	return carriesAsSuccessor(pol, s, *m)
 }
 
 // hasValues reports whether a text has all known parameter values of m. Spaces are ignored, because
@@ -156,6 +153,34 @@ func hasValues(content string, m *store.Message) bool {
 		}
 	}
 	return true
+}
+
+var (
+	digitRun         = regexp.MustCompile(`\d+`)
+	leadingSignature = regexp.MustCompile(`^(【.*?】|\[.*?\])`)
+)
+
+// hasOtherNumbers reports whether a text is the filled template, except for the numbers in its
+// values, such as 112 for 12. No other difference proves another message, because the provider's
+// wording can differ from the policy's, even next to a variable.
+func hasOtherNumbers(content string, t *policy.Template, params string) bool {
+	var values map[string]string
+	if t == nil || json.Unmarshal([]byte(params), &values) != nil {
+		return false
+	}
+	quote := func(s string) string { return regexp.QuoteMeta(withoutSpaces(s)) }
+	var pairs []string
+	for name, value := range values {
+		pairs = append(pairs, quote("${"+name+"}"), digitRun.ReplaceAllLiteralString(quote(value), digitRun.String()))
+	}
+	withAnyNumbers, err := regexp.Compile("^" + strings.NewReplacer(pairs...).Replace(quote(t.Approved())) + "$")
+	if err != nil {
+		return false
+	}
+	text := leadingSignature.ReplaceAllString(withoutSpaces(content), "")
+	prefix, found := beforeText(text, t, params)
+	isIdentical := found && prefix == ""
+	return withAnyNumbers.MatchString(text) && !isIdentical
 }
 
 func withoutSpaces(s string) string {

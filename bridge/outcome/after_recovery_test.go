@@ -3,12 +3,12 @@ package outcome
 import (
 	"errors"
 	"fmt"
-	"strings"
 	"testing"
 
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/provider"
 	"smppbridge/bridge/statetest"
+	"smppbridge/configs"
 	"smppbridge/store"
 )
 
@@ -26,14 +26,14 @@ func TestCarries(t *testing.T) {
 		{"U", `{"a":"one"}`, "one", false},
 	} {
 		s := provider.SentSMS{Template: "T", Content: tt.content}
-		if got := carries(new(policy.Policy), nil, &s, &store.Message{TemplateCode: tt.template, Params: tt.params}); got != tt.want {
+		if got := carries(new(policy.Policy), &s, &store.Message{TemplateCode: tt.template, Params: tt.params}); got != tt.want {
 			t.Errorf("case %d %s: carries() = %t, want %t", i, fmt.Sprint(tt), got, tt.want)
 		}
 	}
 }
 
 func TestCarriesAcrossAReplacement(t *testing.T) {
-	pol := loadPolicy(t, statetest.NewNodeAt(t, store.Version), rigPolicy, map[string]*policy.Missing{"default": lacksSMS1()}).Load()
+	pol := loadPolicy(t, statetest.NewNodeAt(t, store.Version), rigPolicy).Load()
 	for _, tt := range []struct {
 		stored, listed, content string
 		want                    bool
@@ -56,101 +56,40 @@ func TestCarriesAcrossAReplacement(t *testing.T) {
 		{"SMS_1", "", "【旧名】知x", false},
 	} {
 		m := asSent(pol, "api", store.Message{Account: "shop", SignName: "旧名", TemplateCode: tt.stored, Params: `{"content":"x"}`})
-		if got := carries(pol, nil, &provider.SentSMS{Template: tt.listed, Content: tt.content}, &m); got != tt.want {
+		if got := carries(pol, &provider.SentSMS{Template: tt.listed, Content: tt.content}, &m); got != tt.want {
 			t.Errorf("%+v: got %t", tt, got)
 		}
 	}
 	long := store.Message{Account: "shop", TemplateCode: "SMS_1", DataCoding: 8, Text: "\x77\xe5\x00y"}
-	if !carries(pol, nil, &provider.SentSMS{Template: "SMS_9", Content: "【测试】知y"}, &long) {
+	if !carries(pol, &provider.SentSMS{Template: "SMS_9", Content: "【测试】知y"}, &long) {
 		t.Error("a long message that names its template is not recognised")
 	}
 }
 
-// The provider lists SMS_1 as approved, so only a pause suggests that SMS_9 has replaced it.
-func TestPausedTemplateMayHaveBeenReplaced(t *testing.T) {
+func TestCarriesTellsNumbersApart(t *testing.T) {
 	for _, tt := range []struct {
-		paused, content string
-		want            bool
+		wording, params, content string
+		want                     bool
 	}{
-		{"SMS_1", "【测试】知x", true},
-		{"SMS_0", "【测试】知x", true}, // a former code
-		{"SMS_1", "【测试】知y", false},
-		{"SMS_2", "【测试】知x", false},
+		{"请${a}号就诊(5楼)", `{"a":"12"}`, "【s】请 12 号就诊(5楼)", true},
+		{"请${a}号就诊(5楼)", `{"a":"12"}`, "【s】请112号就诊(5楼)", false},
+		{"请${a}号就诊(5楼)", `{"a":"A+12"}`, "【s】请A+120号就诊(5楼)", false},
+		{"请${a}号就诊(5楼)", `{"a":"5"}`, "【s】请7号就诊(5楼)", false},
+		{"${a}号", `{"a":"12"}`, "【s】112号", false},
+		{"${a}号", `{"a":"12"}`, "【360】12号", true},
+		{"${a}月${b}日", `{"a":"1","b":"2"}`, "【s】2月1日", false},
+		{"20${a} ${b}", `{"a":"1","b":"2"}`, "【s】201 2", true},
+		// The provider's wording differs from the policy's.
+		{"请${a}号就诊(5楼)", `{"a":"12"}`, "【s】请第12号就诊(5楼)", true},
+		{"请${a}号就诊(5楼)", `{"a":"12"}`, "【s】请12号就诊(6楼)", true},
+		{"${a}", `{"a":"12"}`, "【s】请12号就诊，电话114", true},
 	} {
-		inRig(t, tt.paused+tt.content, func(t *testing.T, r *rig) {
-			m := rigMessage()
-			m.SignName = "测试"
-			a := r.call("api", store.Outcome{}, m)
-			pause := policy.Pause{Kind: policy.PauseTemplate, Name: tt.paused, Mode: policy.PauseHold}
-			item, err := pause.PutItem()
-			if err == nil {
-				_, err = r.node.PutRecord(t.Context(), item)
-			}
-			if err != nil {
-				t.Fatal(err)
-			}
-			later := r.node.Store.OutID(a.ID + 10) // a call after the backup
-			r.apply(&store.Recover{Lineage: store.Lineage{1}})
-			r.api.rows = []provider.SentSMS{{OutID: later, Template: "SMS_9", Content: tt.content, Found: provider.Found{Known: true}}}
-			found, _, err := r.findHeld(t.Context(), r.item(a.Members[0].Number), &a)
-			if found.Known != tt.want || err != nil {
-				t.Errorf("found = %t, err = %v; want %t and no error", found.Known, err, tt.want)
-			}
-		})
-	}
-}
-
-func lacksSMS1() *policy.Missing {
-	return &policy.Missing{Templates: map[string]provider.AuditState{"SMS_1": provider.AuditAbsent}}
-}
-
-// An unknown code counts as a successor only after a rejection, or if no route can send the message with its own template.
-func TestWithdrawalWithTwoProviderAccounts(t *testing.T) {
-	lacksSignature := &policy.Missing{Signatures: map[string]provider.AuditState{"测试": provider.AuditAbsent}}
-	listedAs := func(state provider.AuditState) *policy.Missing {
-		return &policy.Missing{Templates: map[string]provider.AuditState{"SMS_1": state}}
-	}
-	rejected := listedAs(provider.AuditRejected)
-	for _, tt := range []struct {
-		name          string
-		settings      string // of the second account's route
-		first, second *policy.Missing
-		want          bool
-	}{
-		{"both approve", "", nil, nil, false},
-		{"only the first approves", "", nil, lacksSMS1(), false},
-		{"the second approves, or its approvals are unknown", "", lacksSMS1(), nil, false},
-		{"neither approves", "", lacksSMS1(), lacksSMS1(), true},
-		{"the first has rejected it", "", rejected, nil, true},
-		{"the first reviews it again", "", listedAs(provider.AuditPending), nil, true},
-		{"the first has cancelled its review", "", listedAs(provider.AuditWithdrawn), nil, true},
-		{"the second has rejected it", "", nil, rejected, true},
-		{"the second has rejected it, but serves other accounts", "only_named: true", nil, rejected, false},
-		{"only the signature is withdrawn", "", lacksSignature, lacksSignature, false},
-		{"the second lacks the signature", "", lacksSMS1(), lacksSignature, true},
-		{"the second lists this template", "templates: [SMS_1]", lacksSMS1(), nil, false},
-		{"the second lists other templates", "templates: [SMS_2]", lacksSMS1(), nil, true},
-		{"the second lists the current signature", "signatures: [测试]", lacksSMS1(), nil, false},
-		{"the second lists other signatures", "signatures: [别家]", lacksSMS1(), nil, true},
-		{"the second serves other accounts", "only_named: true", lacksSMS1(), nil, true},
-		{"the second serves other countries", "countries: ['+852']", lacksSMS1(), nil, true},
-	} {
-		t.Run(tt.name, func(t *testing.T) {
-			doc := strings.NewReplacer(
-				"signatures: [测试]", "signatures: [测试, 别家]",
-				"routes:\n", "routes:\n  - {name: second, endpoint: '127.0.0.1:4', account: second, "+tt.settings+"}\n",
-			).Replace(rigPolicy)
-			missing := map[string]*policy.Missing{"default": tt.first, "second": tt.second}
-			pol := loadPolicy(t, statetest.NewNodeAt(t, store.Version), doc, missing).Load()
-			short := rigMessage()
-			short.SignName = "旧名"
-			long := store.Message{Account: "shop", Phone: short.Phone, TemplateCode: "SMS_1", DataCoding: 8, Text: "\x77\xe5\x00x"}
-			for kind, m := range map[string]store.Message{"short": short, "long": long} {
-				if got := carries(pol, nil, &provider.SentSMS{Template: "SMS_9", Content: "【测试】知x"}, &m); got != tt.want {
-					t.Errorf("%s message: carries() = %t, want %t", kind, got, tt.want)
-				}
-			}
-		})
+		template := &policy.Template{Template: configs.Template{Text: tt.wording}}
+		pol := &policy.Policy{Templates: map[string]*policy.Template{"T": template}}
+		sms := provider.SentSMS{Template: "T", Content: tt.content}
+		if got := carries(pol, &sms, &store.Message{TemplateCode: "T", Params: tt.params}); got != tt.want {
+			t.Errorf("%+v: got %t", tt, got)
+		}
 	}
 }
 

@@ -130,10 +130,6 @@ func (o *Outcomes) checkOnce(ctx context.Context) error {
 // calls found() for each SMS with a skipped OutId. A failed query does not stop the other
 // queries, because the failure may affect only one phone number.
 func (o *Outcomes) askSample(ctx context.Context, pol *policy.Policy, route string, sample []store.DueItem, found func(store.AttemptID)) error {
-	pauses, err := o.policy.LoadPauses()
-	if err != nil {
-		return err
-	}
 	var g errgroup.Group
 	g.SetLimit(checkSample)
 	for i := range sample {
@@ -153,7 +149,7 @@ func (o *Outcomes) askSample(ctx context.Context, pol *policy.Policy, route stri
 				switch id, err := store.SkippedAttempt(o.node.Store, sent[j].OutID); {
 				case err != nil:
 					return err
-				case id != 0 && carries(pol, pauses, &sent[j], &m):
+				case id != 0 && carries(pol, &sent[j], &m):
 					found(id)
 				}
 			}

@@ -82,22 +82,22 @@ func inRigAt(t *testing.T, name string, version uint64, f func(*testing.T, *rig)
 	t.Run(name, func(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			node, api := statetest.NewNodeAt(t, version), new(listingAPI)
-			current := loadPolicy(t, node, rigPolicy, nil)
+			current := loadPolicy(t, node, rigPolicy)
 			o := NewOutcomes(Options{Node: node, Policy: current, Sender: api, Retention: time.Hour, AskEarly: true})
 			f(t, &rig{o, t, node.Cluster.(*statetest.Cluster), current.Load(), api})
 		})
 	})
 }
 
-// loadPolicy puts a policy in force on a node that has none. The provider accounts lack what missing lists.
-func loadPolicy(t *testing.T, node *state.Node, doc string, missing map[string]*policy.Missing) *policy.Current {
+// loadPolicy puts a policy in force on a node that has none.
+func loadPolicy(t *testing.T, node *state.Node, doc string) *policy.Current {
 	t.Helper()
 	put := &store.PutPolicy{Doc: []byte(strings.ReplaceAll(doc, "HASH", testHash))}
 	if _, err := node.Commit(t.Context(), put); err != nil {
 		t.Fatal(err)
 	}
 	current := policy.NewCurrent(node, policy.Hooks{
-		Missing: func(*configs.Policy) map[string]*policy.Missing { return missing },
+		Missing: func(*configs.Policy) map[string]*policy.Missing { return nil },
 		After:   func(*policy.Policy) {},
 	}, nil)
 	if err := current.Reload(); err != nil {
