@@ -12,6 +12,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"syscall"
 	"time"
 
 	"github.com/ncruces/go-sqlite3"
@@ -84,7 +85,7 @@ func (b *Backup) Update(now Inventory) error {
 	}
 	old, err := loadInventory(b.Dir)
 	if errors.Is(err, os.ErrNotExist) { // the directory may be new
-		if err = b.syncPath(filepath.Join(b.Dir, "..")); errors.Is(err, os.ErrPermission) {
+		if err = b.syncFolder(filepath.Join(b.Dir, "..")); errors.Is(err, os.ErrPermission) {
 			err = nil
 		}
 	}
@@ -213,7 +214,7 @@ func (r *backupRun) supersede(d Day) (err error) {
 	if err := r.saveInventory(r.Superseded, &backupInventory{Inventory: r.old.Inventory}); err != nil {
 		return err
 	}
-	return errors.Join(os.Rename(dayPath(r.Dir, d), dayPath(r.Superseded, d)), r.syncPath(r.Superseded))
+	return errors.Join(os.Rename(dayPath(r.Dir, d), dayPath(r.Superseded, d)), r.syncFolder(r.Superseded))
 }
 
 // replaceChecked writes a temporary file with mode 0600. It renames the file to path if the
@@ -231,7 +232,7 @@ func (b *Backup) replaceChecked(path string, content io.Reader, check func(temp 
 	if err := check(temp.Name()); err != nil {
 		return err
 	}
-	return errors.Join(os.Rename(temp.Name(), path), b.syncPath(filepath.Dir(path)))
+	return errors.Join(os.Rename(temp.Name(), path), b.syncFolder(filepath.Dir(path)))
 }
 
 func (b *Backup) sync(f *os.File) error {
@@ -241,12 +242,17 @@ func (b *Backup) sync(f *os.File) error {
 	return f.Sync()
 }
 
-func (b *Backup) syncPath(path string) error {
+// syncFolder accepts a file system that cannot sync a folder, such as CIFS on an old kernel.
+func (b *Backup) syncFolder(path string) error {
 	f, err := os.Open(path)
 	if err != nil {
 		return err
 	}
-	return errors.Join(b.sync(f), f.Close())
+	err = b.sync(f)
+	if errors.Is(err, syscall.EINVAL) || errors.Is(err, errors.ErrUnsupported) {
+		err = nil
+	}
+	return errors.Join(err, f.Close())
 }
 
 func (b *Backup) saveInventory(dir string, inv *backupInventory) error {

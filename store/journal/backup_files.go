@@ -161,7 +161,7 @@ func (r *backupRun) eraseKept(phones map[string]int64, current Day, keep bool) {
 		if err != nil || inMain && r.now.day(d).Day == d && (d != current || !keep) {
 			continue
 		}
-		changed, err := eraseInBackup(d, path, phones)
+		changed, err := r.erase(d, path, phones)
 		if changed && err == nil && inMain {
 			r.old.Files[d], err = measureFile(path)
 		}
@@ -171,7 +171,22 @@ func (r *backupRun) eraseKept(phones map[string]int64, current Day, keep bool) {
 	}
 }
 
-func eraseInBackup(d Day, path string, phones map[string]int64) (changed bool, err error) {
+// erase also works on a share that cannot sync a folder. SQLite fails there, unless it syncs nothing.
+func (b *Backup) erase(d Day, path string, phones map[string]int64) (changed bool, err error) {
+	changed, err = eraseInBackup(d, path, phones, "FULL")
+	isUnsupported := errors.Is(err, sqlite3.IOERR_DIR_FSYNC) && b.syncFolder(filepath.Dir(path)) == nil
+	if !isUnsupported {
+		return changed, err
+	}
+	file, err := os.OpenFile(path, os.O_RDWR, 0)
+	if err != nil {
+		return false, err
+	}
+	_, err = eraseInBackup(d, path, phones, "OFF")
+	return changed, errors.Join(err, b.sync(file), file.Close())
+}
+
+func eraseInBackup(d Day, path string, phones map[string]int64, synchronous string) (changed bool, err error) {
 	object, err := json.Marshal(phones)
 	if err != nil {
 		return false, err
@@ -181,7 +196,7 @@ func eraseInBackup(d Day, path string, phones map[string]int64) (changed bool, e
 		if changed = found != nil; !changed {
 			return err
 		}
-		if err := errors.Join(conn.Exec("BEGIN"), ensureMinutes(conn)); err != nil {
+		if err := errors.Join(conn.Exec("PRAGMA synchronous = "+synchronous+"; BEGIN"), ensureMinutes(conn)); err != nil {
 			return err
 		}
 		if err := eraseRows(conn, &Config{}, found, phones); err != nil {

@@ -13,6 +13,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -290,6 +291,29 @@ func TestBackupIsPrivateAndSynced(t *testing.T) {
 	n.deliver(0, 2)
 	if b, err := n.backUp(Backup{Dir: dir, syncFile: func(*os.File) error { return io.ErrShortWrite }}); err == nil || b.Copied != 0 {
 		t.Errorf("after a failed sync: copied = %d, error = %v; want an error", b.Copied, err)
+	}
+}
+
+func TestBackupToAShareThatCannotSyncFolders(t *testing.T) {
+	t.Parallel()
+	n := loneNode(t, 0, 1)
+	for _, tt := range []struct {
+		ofFolder, ofFile, want error
+	}{
+		{ofFolder: syscall.EINVAL},
+		{ofFolder: syscall.ENOTSUP},
+		{ofFolder: syscall.EIO, want: syscall.EIO},
+		{ofFile: syscall.EINVAL, want: syscall.EINVAL},
+	} {
+		_, err := n.backUp(Backup{Dir: t.TempDir(), syncFile: func(f *os.File) error {
+			if info, err := f.Stat(); err == nil && info.IsDir() {
+				return tt.ofFolder
+			}
+			return tt.ofFile
+		}})
+		if !errors.Is(err, tt.want) {
+			t.Errorf("%+v: got %v", tt, err)
+		}
 	}
 }
 
