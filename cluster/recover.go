@@ -10,12 +10,13 @@ import (
 	"github.com/hashicorp/raft"
 
 	"smppbridge/cluster/raftlog"
+	"smppbridge/configs/textfile"
 	"smppbridge/store"
 )
 
 // ErrNothingToRecover means that the node has no data, or that the node can start without a
 // recovery. Recover and PlanRecovery wrap this error.
-var ErrNothingToRecover = errors.New("nothing to recover")
+var ErrNothingToRecover = textfile.Errorf("nothing to recover")
 
 // A RecoverReport says what Recover has found and done.
 type RecoverReport struct {
@@ -106,7 +107,7 @@ func (r *recovery) look() (err error) {
 	s := &r.state
 	r.report.Backup = s.term == 0 && s.last == 0
 	if s.applied == 0 && s.last == 0 {
-		return fmt.Errorf("%w: the state file and the log are both empty", ErrNothingToRecover)
+		return textfile.Errorf("%w: the state file and the log are both empty", ErrNothingToRecover)
 	}
 	if !r.report.Backup {
 		if *s, err = checkState(r.wal, r.store.Applied, r.cfg.Log); err != nil {
@@ -158,10 +159,10 @@ func (r *recovery) check() error {
 	}
 	switch {
 	case !member:
-		return fmt.Errorf("the data belong to a cluster with the members %q, and %s is not among them: is node_id right?",
+		return textfile.Errorf("the data belong to a cluster with the members %q, and %s is not among them: is node_id right?",
 			r.report.Members, r.cfg.NodeID)
 	case len(r.report.Members) == 1 && !r.cfg.Restored:
-		return fmt.Errorf("%w: the cluster has no other node than %s, in epoch %d: start it, or use --restored if the data are an old copy",
+		return textfile.Errorf("%w: the cluster has no other node than %s, in epoch %d: start it, or use --restored if the data are an old copy",
 			ErrNothingToRecover, r.cfg.NodeID, r.store.Epoch())
 	}
 	return nil
@@ -206,7 +207,7 @@ func (r *recovery) replay() error {
 	apply := func() error {
 		_, err := r.store.Apply(batch)
 		if errors.Is(err, store.ErrDiverged) {
-			err = fmt.Errorf("%w; recover another surviving node or a backup; if there is neither, "+
+			err = textfile.Errorf("%w; recover another surviving node or a backup; if there is neither, "+
 				"use a copy of this node's state file, without its log, as the backup", err)
 		}
 		batch = batch[:0]
@@ -289,12 +290,12 @@ func newLineage() (l store.Lineage) {
 // numbers for each millisecond since the state file's last entry. That is far more than a
 // cluster can use.
 //
-// At most maxLeap numbers are skipped: a message_id of 8 or 10 digits wraps around, so skipping
-// more could repeat a recent id.
+// At most maxLeap numbers are skipped, which is a day's traffic at 3,000 messages a second. Some
+// clients keep a message_id in a signed 32-bit integer, which has room for seven such leaps.
 const (
 	leapPerMilli = 100
 	minLeap      = 1 << 24
-	maxLeap      = 1 << 31
+	maxLeap      = 1 << 28
 )
 
 func leap(age time.Duration) uint64 {

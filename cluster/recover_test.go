@@ -334,7 +334,7 @@ func TestRecoverRefuses(t *testing.T) {
 // wrap around.
 func TestRecoverySkipsMoreNumbersForOlderData(t *testing.T) {
 	for age, want := range map[time.Duration]uint64{
-		-time.Hour: minLeap, time.Minute: minLeap, time.Hour: 360_000_000, 24 * time.Hour * 365: maxLeap,
+		-time.Hour: minLeap, time.Minute: minLeap, 30 * time.Minute: 180_000_000, 24 * time.Hour * 365: 1 << 28,
 	} {
 		if got := leap(age); got != want {
 			t.Errorf("leap(%v) = %d, want %d", age, got, want)

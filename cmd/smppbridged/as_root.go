@@ -11,6 +11,7 @@ import (
 	"smppbridge/cmd/internal/runas"
 	"smppbridge/cmd/internal/unit"
 	"smppbridge/cmd/internal/wording"
+	"smppbridge/configs/textfile"
 )
 
 // keepDataOwner lets root run a command on another user's node. From now on, the process writes with
@@ -43,7 +44,7 @@ func keepDataOwner(config, dataDir string, log *slog.Logger) (explain func(error
 		if !errors.Is(err, fs.ErrPermission) {
 			return err
 		}
-		return fmt.Errorf("%w\nRoot writes with the rights of user %d, who owns the data directory. If root owns files there, run: %s", err, owner.ID, fix)
+		return textfile.Errorf("%w\nRoot writes with the rights of user %d, who owns the data directory. If root owns files there, run: %s", err, owner.ID, fix)
 	}
 }
 

@@ -12,12 +12,11 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/spf13/cobra"
-
 	"smppbridge/cluster"
-	"smppbridge/cmd/internal/runas"
+	"smppbridge/cmd/internal/wording"
 	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/configs"
+	"smppbridge/configs/textfile"
 	"smppbridge/store"
 	"smppbridge/store/journal"
 )
@@ -28,64 +27,6 @@ const replacedName = "replaced-"
 // verifyingName is the temporary folder for a backup that is only verified. Unlike
 // node.RecoveringName, it does not mark an interrupted recovery.
 const verifyingName = "verifying"
-
-func newRecover() *cobra.Command {
-	r := &recoverer{}
-	var file string
-	cmd := &cobra.Command{
-		Use:   "recover --config FILE [--backup DIR|FILE]",
-		Short: "Rebuild a cluster from one node's data or from a backup",
-		Long: `Create a single-node cluster in a new epoch, from this node's data or from a backup. Use it when
-the only server or quorum (a majority of the nodes) is permanently lost. Use it with --restored when
-all data were restored from an old copy.
-
-With a folder of "smppctl backup", it takes the newest snapshot, and the node then restores the journal
-(message history). With a single snapshot file, it restores only the state.
-
-Without --yes, the command only prints its plan and changes nothing.
-
-If several nodes are left, run the command without --yes on each. Choose the node with the highest
-"term", and among those the highest "index". A longer log of an earlier term may lack accepted messages.
-Recover only that node. Two recovered nodes form two clusters, which refuse each other.
-
-Never start the other nodes with their old data. Empty their data_dir and join them to this node.
-
-The node looks up messages that the lost nodes may have sent, before it sends them again. Accepted
-messages that are missing from the recovered data are lost.
-
-A damaged or truncated backup is refused. A backup without checksums is accepted with a warning.
-
-Exit codes:
-  0   The node can be started.
-  65  The data cannot be used.
-  78  Nothing was changed: --yes is missing, there is nothing to recover, or the usage is wrong.`,
-		Args: noArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			cfg, defaultID, err := configs.ReadNode(file, false)
-			if err != nil {
-				return usageError{err}
-			}
-			r.out, r.cfg, r.defaultID = cmd.OutOrStdout(), cfg, defaultID
-			r.log = slog.New(slog.NewTextHandler(cmd.ErrOrStderr(), &slog.HandlerOptions{Level: slog.LevelWarn}))
-			if r.backup != "" {
-				r.source, err = openBackup(r.backup, cfg.Journal)
-				if err != nil {
-					return err
-				}
-				defer r.source.close()
-				r.backup = r.source.path
-			}
-			explain := keepDataOwner(file, cfg.DataDir, r.log)
-			return explain(recoverError(r.recover()))
-		},
-	}
-	cmd.Flags().StringVar(&file, "config", runas.ServiceConfig, "the node's configuration file")
-	cmd.Flags().StringVar(&r.backup, "backup", "", "recover from this backup folder or snapshot file instead of the node's data")
-	cmd.Flags().BoolVar(&r.replace, "replace", false, "with --backup, move the existing data to a subfolder of the data directory")
-	cmd.Flags().BoolVar(&r.restored, "restored", false, "declare that the data directory is an old copy, such as a restored volume; this also works for a single-node cluster")
-	cmd.Flags().BoolVar(&r.yes, "yes", false, "carry out the recovery instead of only printing the plan")
-	return cmd
-}
 
 // recoverError wraps ErrNothingToRecover in a usageError, so that the command exits with
 // exitUsage.
@@ -98,13 +39,16 @@ func recoverError(err error) error {
 
 // A recoverer holds the state of one recover command.
 type recoverer struct {
-	cfg      *configs.Node
-	backup   string
-	replace  bool
-	restored bool
-	yes      bool
-	out      io.Writer
-	log      *slog.Logger
+	configFile string
+	cfg        *configs.Node
+	backup     string
+	replace    bool
+	restored   bool
+	test       bool
+	yes        bool
+	words      *wording.Language
+	out        io.Writer
+	log        *slog.Logger
 
 	defaultID   bool          // the configuration has no node_id
 	source      *backupSource // nil without --backup
@@ -116,10 +60,32 @@ func (r *recoverer) path(names ...string) string {
 	return filepath.Join(append([]string{r.cfg.DataDir}, names...)...)
 }
 
+// say translates and prints a line.
+func (r *recoverer) say(format string, args ...any) {
+	fmt.Fprintln(r.out, r.words.Sprintf(format, args...))
+}
+
+func (r *recoverer) run() (err error) {
+	r.cfg, r.defaultID, err = configs.ReadNode(r.configFile, false)
+	if err != nil {
+		return usageError{err}
+	}
+	if r.backup != "" {
+		r.source, err = openBackup(r.backup, r.cfg.Journal)
+		if err != nil {
+			return err
+		}
+		defer r.source.close()
+		r.backup = r.source.path
+	}
+	explain := keepDataOwner(r.configFile, r.cfg.DataDir, r.log)
+	return explain(recoverError(r.recover()))
+}
+
 func (r *recoverer) recover() error {
 	if r.backup == "" {
 		if r.replace {
-			return usageError{errors.New("--replace needs --backup")}
+			return usageError{textfile.Errorf("--replace needs --backup")}
 		}
 		return r.recoverData()
 	}
@@ -132,7 +98,7 @@ func (r *recoverer) recoverData() error {
 		return err
 	}
 	if !exists(r.path(node.StateName)) {
-		return usageError{fmt.Errorf("%w: there is no %s; use --backup to recover from a backup", cluster.ErrNothingToRecover, r.path(node.StateName))}
+		return usageError{textfile.Errorf("%w: there is no %s; use --backup to recover from a backup", cluster.ErrNothingToRecover, r.path(node.StateName))}
 	}
 	st, err := store.Open(r.path(node.StateName), store.Options{Log: r.log})
 	if err != nil {
@@ -145,16 +111,7 @@ func (r *recoverer) recoverData() error {
 // begin prints the recovery plan. With --yes, it also creates the new single-node cluster. Each
 // recovery increments the cluster's epoch number.
 func (r *recoverer) begin(st *store.Store, dir string) error {
-	cfg := cluster.Config{
-		NodeID:   r.cfg.NodeID,
-		Dir:      dir,
-		Addr:     cmp.Or(r.cfg.Cluster.Advertise, r.cfg.Cluster.Listen),
-		Restored: r.restored,
-		Insecure: true, // Recovery makes no network connections.
-		Log:      r.log,
-
-		PreferStoredID: r.defaultID,
-	}
+	cfg := r.clusterConfig(dir)
 	plan, err := cluster.PlanRecovery(cfg, st)
 	if err != nil {
 		return err
@@ -166,7 +123,7 @@ func (r *recoverer) begin(st *store.Store, dir string) error {
 		return err
 	}
 	if !r.yes {
-		return usageError{errors.New("nothing was changed; add --yes to recover")}
+		return usageError{textfile.Errorf("nothing was changed; add --yes to recover")}
 	}
 	if foreignJournal {
 		if err := r.moveJournalAside(); err != nil {
@@ -186,30 +143,47 @@ func (r *recoverer) begin(st *store.Store, dir string) error {
 	if err != nil {
 		return err
 	}
-	fmt.Fprintf(r.out, "recovered: epoch %d begins with entry %d, lineage %s; %d messages will be looked up before they are sent\n",
+	r.say("recovered: epoch %d begins with entry %d, lineage %s; %d messages will be looked up before they are sent",
 		done.Epoch, done.Index, done.Lineage, done.Uncertain)
 	return nil
 }
 
+func (r *recoverer) clusterConfig(dir string) cluster.Config {
+	return cluster.Config{
+		NodeID:   r.cfg.NodeID,
+		Dir:      dir,
+		Addr:     cmp.Or(r.cfg.Cluster.Advertise, r.cfg.Cluster.Listen),
+		Restored: r.restored,
+		Insecure: true, // Recovery makes no network connections.
+		Log:      r.log,
+
+		PreferStoredID: r.defaultID,
+	}
+}
+
+// chinaTime formats a time of the store in UTC+8.
+func chinaTime(millis int64) string {
+	return store.FromMillis(millis).In(time.FixedZone("", 8*3600)).Format(time.DateTime)
+}
+
 // print describes the existing data and the planned cluster.
 func (r *recoverer) print(p *cluster.RecoverReport) {
-	fmt.Fprintf(r.out, "data        %s, of node %s\n", cmp.Or(r.backup, r.cfg.DataDir), r.cfg.NodeID)
-	fmt.Fprintf(r.out, "cluster     %s, epoch %d, of %s\n", cmp.Or(p.ClusterID, "without a name"), p.Epoch-1, strings.Join(p.Members, " "))
-	fmt.Fprintf(r.out, "term        %d\n", p.LastTerm)
-	fmt.Fprintf(r.out, "index       %d, of %s\n", p.Index-1, store.FromMillis(p.Clock).UTC().Format(time.RFC3339))
+	r.say("data        %s, of node %s", cmp.Or(r.backup, r.cfg.DataDir), r.cfg.NodeID)
+	r.say("cluster     %s, epoch %d, of %s", cmp.Or(p.ClusterID, r.words.Sprintf("without a name")), p.Epoch-1, strings.Join(p.Members, " "))
+	r.say("term        %d", p.LastTerm)
+	r.say("index       %d, of %s", p.Index-1, store.FromMillis(p.Clock).UTC().Format(time.RFC3339))
 	if !p.Backup {
-		fmt.Fprintf(r.out, "            %d of the file, %d of the log\n", p.Applied, p.Replayed)
+		r.say("            %d of the file, %d of the log", p.Applied, p.Replayed)
 	}
-	fmt.Fprintf(r.out, "will be     epoch %d, of %s alone; numbers leap by %d\n", p.Epoch, r.cfg.NodeID, p.Leap)
-	fmt.Fprintln(r.out, "the others  must never run again with the data they have: empty them, start them with bootstrap: false, and join them")
-	since := "the last entry of this node"
+	r.say("will be     epoch %d, of %s alone; numbers leap by %d", p.Epoch, r.cfg.NodeID, p.Leap)
+	r.say("the others  must never run again with the data they have: empty them, start them with bootstrap: false, and join them")
+	since := r.words.Sprintf("the last entry of this node")
 	if p.Backup || r.restored {
-		since = "the backup"
+		since = r.words.Sprintf("the backup")
 	}
-	fmt.Fprintf(r.out, "repeat      all changes made after %s, which is of %s (UTC+8):\n", since,
-		store.FromMillis(p.Clock).In(time.FixedZone("", 8*3600)).Format(time.DateTime))
-	fmt.Fprintln(r.out, "            requests to forget a number; opt-outs, also those by reply; cancellations and pauses;")
-	fmt.Fprintln(r.out, "            changes of the policy, of users, passwords and tokens, and of the accounts' keys")
+	r.say("repeat      all changes made after %s, which is of %s (UTC+8):", since, chinaTime(p.Clock))
+	r.say("            requests to forget a number; opt-outs, also those by reply; cancellations and pauses;")
+	r.say("            changes of the policy, of users, passwords and tokens, and of the accounts' keys")
 }
 
 // recoverBackup recovers from a backup. It prepares all files in the folder "recovering" and
@@ -234,7 +208,7 @@ func (r *recoverer) recoverBackup() error {
 	if err := os.MkdirAll(folder, 0o700); err != nil {
 		return err
 	}
-	if err := r.prepare(folder); err != nil {
+	if err := r.prepare(folder, r.source.snapshot, r.begin); err != nil {
 		return errors.Join(err, os.RemoveAll(folder))
 	}
 	r.stageJournal()
@@ -267,7 +241,7 @@ func (r *recoverer) checkDataDir() error {
 		return os.RemoveAll(r.path(node.RaftName)) // The interrupted recovery may have left a Raft log.
 	}
 	if data := exists(r.path(node.StateName)) || exists(r.path(node.RaftName)); data && !r.replace {
-		return usageError{fmt.Errorf("%s has data: omit --backup to recover from them, or add --replace to move them aside", r.cfg.DataDir)}
+		return usageError{textfile.Errorf("%s has data: omit --backup to recover from them, or add --replace to move them aside", r.cfg.DataDir)}
 	}
 	return nil
 }
@@ -283,7 +257,7 @@ func checkUnused(name string) error {
 	}
 	defer f.Close()
 	if err := syscall.Flock(int(f.Fd()), syscall.LOCK_EX|syscall.LOCK_NB); err != nil {
-		return usageError{fmt.Errorf("%s is in use: stop the node first: %w", name, err)}
+		return usageError{textfile.Errorf("%s is in use: stop the node first: %w", name, err)}
 	}
 	return nil
 }
@@ -309,33 +283,44 @@ func (r *recoverer) moveAside() error {
 }
 
 func (r *recoverer) printMoved(aside string) {
-	fmt.Fprintln(r.out, "moved aside ", aside, "(contains message texts and phone numbers: delete it when you no longer need it)")
+	r.say("moved aside  %s (contains message texts and phone numbers: delete it when you no longer need it)", aside)
 }
 
-// prepare copies the backup to the given folder and verifies the copy. It then creates the new
-// cluster's state file and Raft log in that folder.
-func (r *recoverer) prepare(folder string) error {
+// prepare copies the backup to the given folder and verifies the copy. It then restores the state
+// file, and calls begin to create the new cluster's Raft log in that folder.
+func (r *recoverer) prepare(folder string, snapshot io.Reader, begin func(st *store.Store, raftDir string) error) error {
 	part := filepath.Join(folder, "backup")
-	if err := r.source.copySnapshot(part); err != nil {
-		return fmt.Errorf("copy the backup: %w", err)
+	err := r.source.openErr
+	if err == nil {
+		err = copyFile(part, snapshot, false)
+	}
+	if err != nil {
+		return textfile.Errorf("copy the backup: %w", err)
 	}
 	switch err := store.UnpackBackup(part); {
 	case errors.Is(err, store.ErrNoChecksum) && r.source.dir == "": // The snapshots of a folder always have one.
-		r.log.Warn("the backup has no checksum, so a changed number or text would not be noticed", "file", r.backup)
+		r.log.Warn(r.words.Sprintf("the backup has no checksum, so a changed number or text would not be noticed"), "file", r.backup)
 	case err != nil:
-		return r.source.withAdvice(fmt.Errorf("%w: %s: %w", node.ErrBadData, r.backup, err))
+		return r.source.withAdvice(blameFile(r.backup, err))
 	}
 	st, err := store.Open(filepath.Join(folder, node.StateName), store.Options{Log: r.log})
 	if err != nil {
 		return err
 	}
-	err = st.RestoreFile(part)
-	if err != nil {
-		err = fmt.Errorf("%w: %s: %w", node.ErrBadData, r.backup, err)
-	} else {
-		err = r.begin(st, filepath.Join(folder, node.RaftName))
+	err = r.blameSnapshot(st.RestoreFile(part))
+	if err == nil {
+		err = begin(st, filepath.Join(folder, node.RaftName))
 	}
 	return errors.Join(err, st.Close(), store.SyncDir(folder))
+}
+
+// blameSnapshot marks the snapshot as damaged after an error of its copy. An error of the system,
+// such as a full disk, says nothing about the backup.
+func (r *recoverer) blameSnapshot(err error) error {
+	if err == nil || errors.As(err, new(syscall.Errno)) {
+		return err
+	}
+	return blameFile(r.backup, err)
 }
 
 func exists(path string) bool {

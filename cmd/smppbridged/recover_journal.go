@@ -4,7 +4,6 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -15,6 +14,7 @@ import (
 	"smppbridge/cluster/raftlog"
 	"smppbridge/cmd/internal/backupdir"
 	"smppbridge/cmd/smppbridged/internal/node"
+	"smppbridge/configs/textfile"
 	"smppbridge/store"
 )
 
@@ -47,19 +47,19 @@ func (r *recoverer) planJournal(lineage store.Lineage) (foreign bool, err error)
 	}
 	hasForeignDays := foreign && len(days) > 0
 	if hasForeignDays && !r.replace {
-		return false, usageError{fmt.Errorf("%s does not belong to the backup's cluster: add --replace to move it aside", dir)}
+		return false, usageError{textfile.Errorf("%s does not belong to the backup's cluster: add --replace to move it aside", dir)}
 	}
 	if files := r.source.journal; len(files) > 0 {
-		fmt.Fprintf(r.out, "journal     %s; days within journal.retention: %d\n", r.source.journalDir(), len(files)-1)
+		r.say("journal     %s; days within journal.retention: %d", r.source.journalDir(), len(files)-1)
 	}
 	if hasForeignDays {
-		fmt.Fprintf(r.out, "            replaces %s, which does not belong to the backup's cluster\n", dir)
+		r.say("            replaces %s, which does not belong to the backup's cluster", dir)
 	}
 	for _, err := range r.source.journalErrs {
-		r.log.Warn("the journal's backup cannot be read whole, so searches will report a gap", "err", err)
+		r.log.Warn(r.words.Sprintf("the journal's backup cannot be read whole, so searches will report a gap"), "err", err)
 	}
 	if err := r.checkRoomForJournal(); err != nil {
-		r.log.Warn("only the state is restored, without the journal; free some space, and "+journalAdvice, "err", err)
+		r.log.Warn(r.words.Sprintf("only the state is restored, without the journal; free some space, and "+journalAdvice), "err", r.translate(err))
 		r.skipJournal = true
 	}
 	return foreign && r.replace, nil
@@ -98,7 +98,7 @@ func (r *recoverer) checkRoomForJournal() error {
 		return err
 	}
 	if needed := 2*size + cluster.DefaultMinFreeBytes; size > 0 && free < needed {
-		return fmt.Errorf("%s has %d MiB free, and the journal's restore needs %d MiB", dir, free>>20, needed>>20+1)
+		return textfile.Errorf("%s has %d MiB free, and the journal's restore needs %d MiB", dir, free>>20, needed>>20+1)
 	}
 	return nil
 }
@@ -115,7 +115,7 @@ func (r *recoverer) moveJournalAside() error {
 		err = moveContent(dir, aside)
 	}
 	if err != nil {
-		return fmt.Errorf("move the journal aside: %w", err)
+		return textfile.Errorf("move the journal aside: %w", err)
 	}
 	r.printMoved(aside)
 	return nil
@@ -150,10 +150,10 @@ func (r *recoverer) stageJournal() {
 	staged := r.path(node.JournalName, stagedName)
 	if err := r.copyJournal(staged); err != nil {
 		err = errors.Join(err, os.RemoveAll(staged))
-		r.log.Warn("only the state is restored, without the journal; "+journalAdvice, "err", err)
+		r.log.Warn(r.words.Sprintf("only the state is restored, without the journal; "+journalAdvice), "err", err)
 		return
 	}
-	fmt.Fprintln(r.out, "staged      the journal's days: the node restores them in the background when it has started")
+	r.say("staged      the journal's days: the node restores them in the background when it has started")
 }
 
 // copyJournal copies the inventory last. Without that file, the node takes the folder for the
@@ -169,7 +169,7 @@ func (r *recoverer) copyJournal(staged string) error {
 	for _, day := range days {
 		to := filepath.Join(staged, filepath.Base(day.Name()))
 		if err := copyFile(to, day, true); err != nil {
-			r.log.Warn("a day of the journal is not restored; "+journalAdvice, "err", errors.Join(err, os.RemoveAll(to)))
+			r.log.Warn(r.words.Sprintf("a day of the journal is not restored; "+journalAdvice), "err", errors.Join(err, os.RemoveAll(to)))
 		}
 	}
 	part := filepath.Join(staged, backupdir.InventoryName+".new")

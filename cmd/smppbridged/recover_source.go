@@ -2,7 +2,6 @@ package main
 
 import (
 	"errors"
-	"fmt"
 	"io"
 	"os"
 	"path/filepath"
@@ -11,6 +10,7 @@ import (
 
 	"smppbridge/cmd/internal/backupdir"
 	"smppbridge/configs"
+	"smppbridge/configs/textfile"
 	"smppbridge/store/journal"
 )
 
@@ -38,11 +38,15 @@ func openBackup(path string, cfg configs.Journal) (*backupSource, error) {
 			return nil, err
 		}
 		if cfg.Enabled {
-			b.openJournal(journal.DayOf(time.Now().Add(-cfg.Retention.Std())))
+			b.openJournal(firstRetainedDay(cfg))
 		}
 	}
 	b.snapshot, b.openErr = os.Open(b.path)
 	return b, nil
+}
+
+func firstRetainedDay(cfg configs.Journal) journal.Day {
+	return journal.DayOf(time.Now().Add(-cfg.Retention.Std()))
 }
 
 func (b *backupSource) chooseSnapshot() error {
@@ -51,11 +55,11 @@ func (b *backupSource) chooseSnapshot() error {
 		return err
 	}
 	if len(snapshots) == 0 {
-		return usageError{fmt.Errorf(`%s has no snapshot that "smppctl backup" wrote: check that its disk is mounted; `+
+		return usageError{textfile.Errorf(`%s has no snapshot that "smppctl backup" wrote: check that its disk is mounted; `+
 			`to use a file of "smppctl cluster snapshot", pass that file to --backup`, b.dir)}
 	}
 	if ids := backupdir.ClusterIDs(snapshots); len(ids) > 1 {
-		return usageError{fmt.Errorf("%s has snapshots of several clusters (%s): each file's name has its cluster's id after the date; "+
+		return usageError{textfile.Errorf("%s has snapshots of several clusters (%s): each file's name has its cluster's id after the date; "+
 			"move those of the unwanted clusters out of the folder", b.dir, strings.Join(ids, ", "))}
 	}
 	newest := len(snapshots) - 1
@@ -102,14 +106,6 @@ func (b *backupSource) close() {
 	}
 }
 
-// copySnapshot copies the snapshot to a new file. It does not sync the copy.
-func (b *backupSource) copySnapshot(to string) error {
-	if b.openErr != nil {
-		return b.openErr
-	}
-	return copyFile(to, b.snapshot, false)
-}
-
 // withAdvice adds the next step to the error about a damaged snapshot. The command never takes an
 // older snapshot by itself, because that loses more data, and another copy may be sound.
 func (b *backupSource) withAdvice(damage error) error {
@@ -117,9 +113,9 @@ func (b *backupSource) withAdvice(damage error) error {
 	case b.dir == "":
 		return damage
 	case b.previous == "":
-		return fmt.Errorf("%w\nThe folder has no older snapshot. Use another copy of the backup", damage)
+		return textfile.Errorf("%w\nThe folder has no older snapshot. Use another copy of the backup", damage)
 	}
-	return fmt.Errorf("%w\nUse another copy of the backup if you have one. Otherwise move this file out of the folder and repeat the command, "+
+	return textfile.Errorf("%w\nUse another copy of the backup if you have one. Otherwise move this file out of the folder and repeat the command, "+
 		"which then uses the older %s", damage, b.previous)
 }
 

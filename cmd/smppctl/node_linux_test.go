@@ -173,14 +173,8 @@ func (n *devNode) onTerminal(args string, typed ...string) string {
 // tryOnTerminal is like onTerminal, for a command that may fail.
 func (n *devNode) tryOnTerminal(args string, typed ...string) (string, error) {
 	n.t.Helper()
-	screen, err := os.OpenFile("/dev/ptmx", os.O_RDWR|unix.O_NOCTTY, 0)
-	n.check(err)
+	screen, terminal := daemontest.OpenTerminal(n.t)
 	defer screen.Close()
-	n.check(unix.IoctlSetPointerInt(int(screen.Fd()), unix.TIOCSPTLCK, 0))
-	number, err := unix.IoctlGetUint32(int(screen.Fd()), unix.TIOCGPTN)
-	n.check(err)
-	terminal, err := os.OpenFile(fmt.Sprint("/dev/pts/", number), os.O_RDWR|unix.O_NOCTTY, 0)
-	n.check(err)
 	n.check(unix.IoctlSetWinsize(int(terminal.Fd()), unix.TIOCSWINSZ, &unix.Winsize{Col: n.columns}))
 	cmd := n.command(args)
 	cmd.Env = append(cmd.Env, n.locale...)

@@ -11,6 +11,7 @@ lines_below() {
 }
 restore_lines() { lines_below recovery.md my-only-server-has-died; }
 snapshots() { ls /backup | grep '^state-' | grep -vF .part-; }
+backup_files() { find /backup -printf '%p %s %C@\n' | sort; }
 has_new_snapshot() { [ "$(snapshots)" != "$1" ]; }
 is_recorded() { smppctl find --since 1h --format jsonl --phone "$1" | grep '"state":"delivered"'; }
 service_has_ended() { [ "$(systemctl show --value -p ActiveState $service)" != activating ]; }
@@ -69,6 +70,20 @@ send
 recorded=$phone
 let_timer_elapse
 
+step "the manual's line tests the backup beside the service"
+pid=$(property MainPID)
+backup_files >files.before
+lines_below recovery.md 'Test a backup' | sh -ex | tee test.log
+grep -q 'users: [1-9][0-9]*, opt-outs: 1,' test.log
+grep -q 'days within journal.retention: [1-9]' test.log
+if grep ^warning test.log; then false; fi
+temporary=$(awk '$1 == "temporary" { print $2 }' test.log)
+[ -n "$temporary" ]
+[ ! -e "$temporary" ]
+[ "$(backup_files)" = "$(cat files.before)" ]
+[ "$(property MainPID)" = "$pid" ]
+ready
+
 step "without its disk, the service writes nothing"
 umount /backup
 if systemctl start $service 2>/dev/null; then false; fi
@@ -88,7 +103,11 @@ check_restored
 [ "$(stat -c %G $etc/* | uniq)" = smppbridge ]
 smppctl forget --now --yes "$recorded"
 
-step "the schedule runs again"
+step "the schedule runs again, once the old server's last snapshot is old"
+backup_files >files.before
+systemctl start $service
+[ "$(backup_files)" = "$(cat files.before)" ]
+touch -d '1 day ago' /backup/state-*
 recorded=$phone
 let_timer_elapse
 

@@ -14,6 +14,7 @@ var journalAlerts = []*Alert{{
 	}, {
 		Variant: "new",
 		Value:   increase("journal_missing_seconds", 6*60),
+		Next:    "JournalGap.new",
 	}},
 	Prometheus: Rule{
 		Expr:    `smppbridge_journal_missing_seconds > scalar(min(smppbridge_journal_missing_seconds)) or smppbridge_journal_missing_seconds > smppbridge_journal_missing_seconds offset 6h`,

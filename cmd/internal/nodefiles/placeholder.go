@@ -62,3 +62,16 @@ func UsedFiles(cfg *configs.Node) map[string][]string {
 	}
 	return used
 }
+
+// UsedPaths returns the distinct paths that a node reads, at startup or later, sorted.
+func UsedPaths(cfg *configs.Node) []string {
+	paths := []string{cfg.Notify.URLFile}
+	if oidc := cfg.HTTP.OIDC; oidc.Issuer != "" {
+		paths = append(paths, oidc.ClientSecretFile)
+	}
+	for _, used := range UsedFiles(cfg) {
+		paths = append(paths, used...)
+	}
+	slices.Sort(paths)
+	return slices.DeleteFunc(slices.Compact(paths), func(path string) bool { return path == "" })
+}

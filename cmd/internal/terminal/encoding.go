@@ -36,3 +36,20 @@ func localeEncoding() encoding.Encoding {
 
 // LacksSimplifiedChinese reports whether the locale's encoding cannot show our Chinese sentences.
 func LacksSimplifiedChinese() bool { return localeEncoding() == traditionalchinese.Big5 }
+
+// LocaleLanguage returns "zh" if the locale asks for Chinese and can show ours, and otherwise "en".
+func LocaleLanguage() string {
+	locale := cmp.Or(os.Getenv("LC_ALL"), os.Getenv("LC_MESSAGES"), os.Getenv("LANG"))
+	if LanguageOf(locale) == "zh" && !LacksSimplifiedChinese() {
+		return "zh"
+	}
+	return "en"
+}
+
+// LanguageOf returns the language code in a locale name such as zh_CN.UTF-8.
+func LanguageOf(locale string) string {
+	if i := strings.IndexAny(locale, "_-."); i > 0 {
+		locale = locale[:i]
+	}
+	return strings.ToLower(locale)
+}

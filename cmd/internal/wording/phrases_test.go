@@ -46,6 +46,7 @@ var phraseSources = []struct {
 	{"cmd/smppbridged/*.go", false},
 	{"cmd/smppbridged/internal/node/*.go", false},
 	{"cmd/smppbridged/internal/access/*.go", false},
+	{"cmd/smppbridged/internal/backupcheck/*.go", true},
 	{"cmd/smppbridged/internal/drain/drain.go", false},
 	{"cmd/internal/adminapi/connect.go", false},
 	{"cmd/internal/adminapi/role.go", false},

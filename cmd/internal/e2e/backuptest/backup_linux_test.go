@@ -15,6 +15,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"smppbridge/cmd/internal/daemontest"
 )
@@ -85,24 +86,43 @@ func TestEmptiedNodeReplacesNoBackup(t *testing.T) {
 	}
 }
 
-func TestRecoveredNodeContinuesItsFolder(t *testing.T) {
+func TestRestoredCopyWaitsForTheFolder(t *testing.T) {
 	t.Parallel()
-	n, dir := startNode(t, ""), t.TempDir()
-	n.submit()
-	n.smppctl("backup", dir)
-	first := snapshots(t, dir)[0]
-	n.smppctl("backup", dir)
-	n.kill()
-	recovery := exec.Command(daemontest.Program(t, "smppbridged"), "recover", "--config", n.config(), "--backup", dir+"/"+first.Name(), "--replace", "--yes")
-	if out, err := recovery.CombinedOutput(); err != nil {
-		t.Fatalf("recover: %v\n%s", err, out)
+	original, dir := startNode(t, ""), t.TempDir()
+	original.submit()
+	original.smppctl("backup", dir)
+	restored := newNode(t, "n1", "")
+	wantExit(t, exec.Command(daemontest.Program(t, "smppbridged"), "recover", "--config", restored.config(), "--backup", dir, "--yes"), 0)
+	restored.launch()
+	restored.await("status", "--ready")
+	wantParts(t, original.smppctl("backup", dir, "--schedule=run"), "is complete")
+	copyWithAge := func(age time.Duration) string {
+		aged := copyOf(t, dir)
+		must(t, os.Chtimes(aged+"/"+snapshots(t, dir)[1].Name(), time.Time{}, time.Now().Add(-age)))
+		return aged
 	}
-	n.launch()
-	n.await("status", "--ready")
-	n.smppctl("backup", dir)
+
+	for _, hours := range []time.Duration{17, -8} {
+		aged := copyWithAge(hours * time.Hour)
+		lock(t, aged) // The original's timer has fired too.
+		before := files(t, aged)
+		wantParts(t, restored.smppctl("backup", aged, "--schedule=run"), "is skipped")
+		if known := restored.status().Backups; files(t, aged) != before || !known.Last.IsZero() || !known.Scheduled {
+			t.Errorf("after %d hours, the skipped run changed the folder, or recorded more or less than its schedule: %+v", hours, known)
+		}
+	}
+	for _, hours := range []time.Duration{19, -1000} {
+		wantParts(t, restored.smppctl("backup", copyWithAge(hours*time.Hour), "--schedule=run"), "is complete")
+	}
+	foreign := t.TempDir()
+	daemontest.WriteFile(t, foreign+"/state-2026-01-01-000000.other.1-1", "")
+	wantFailure(t, restored.command("backup", foreign, "--schedule=run"), "has backups of cluster")
+
+	restored.smppctl("backup", dir)
 	if list := snapshots(t, dir); len(list) != 3 || list[2].Epoch != 2 {
-		t.Errorf("got %v, want a third snapshot of epoch 2", list)
+		t.Errorf("after a manual run, got %v, want a third snapshot of epoch 2", list)
 	}
+	wantFailure(t, original.command("backup", dir, "--schedule=run"), "A restored copy")
 }
 
 func TestScheduleWithCron(t *testing.T) {
@@ -111,7 +131,8 @@ func TestScheduleWithCron(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), `备份 100% 'a' $HOME`)
 	must(t, os.Mkdir(dir, 0o700))
 	out := n.smppctl("backup", dir, "--schedule")
-	wantParts(t, out, "no journal", "now has cluster.bootstrap: false")
+	wantParts(t, out, "no journal", "now has cluster.bootstrap: false", " --test")
+	wantExit(t, testCommand(t, dir), 0, "journal.enabled is false")
 	if !n.status().Backups.Scheduled {
 		t.Error("the cluster does not know of the schedule")
 	}
@@ -179,11 +200,7 @@ func TestFailedBackupHarmsNothing(t *testing.T) {
 		}
 	}
 
-	// Only root can make a small disk, so a limit on the size of files stands for it.
-	full := n.command("backup", dir)
-	limited := exec.Command("sh", append([]string{"-c", `ulimit -f 8 && exec "$@"`, "sh"}, full.Args...)...)
-	limited.Env = full.Env
-	wantFailure(t, limited, "file too large")
+	wantFailure(t, withFullDisk(n.command("backup", dir)), "file too large")
 	wantUnchanged("a full target")
 
 	damaging := startProxy(n, func(snapshot []byte) io.Reader {

@@ -1,6 +1,7 @@
 package backuptest
 
 import (
+	"flag"
 	"fmt"
 	"os"
 	"os/exec"
@@ -14,6 +15,8 @@ import (
 	"smppbridge/smpp/smpptest"
 )
 
+var largeState = flag.Int64("megabytes", 1000, "the size of the larger state in BenchmarkBackup")
+
 // BenchmarkBackup measures a client's submits and the node's memory during a backup. The smaller
 // state shows whether the memory grows with the size.
 //
@@ -23,9 +26,10 @@ func BenchmarkBackup(b *testing.B) {
 	b.Setenv("GOGC", "") // The node sets its own default.
 	n := startNode(b, "")
 	n.smppctl("pause", "route", "main")
-	for _, megabytes := range []int64{250, 1000} {
+	for _, megabytes := range []int64{*largeState / 4, *largeState} {
 		n.fill(megabytes * 1e6)
 		b.Run(fmt.Sprint(megabytes, "MB"), func(b *testing.B) { measure(b, n) })
+		b.Run(fmt.Sprint(megabytes, "MB-test"), func(b *testing.B) { measureTest(b, n) })
 	}
 }
 
@@ -46,7 +50,7 @@ func measure(b *testing.B, n *node) {
 	size := n.status().Store.FileSize
 	proc := fmt.Sprint("/proc/", n.process.Process.Pid)
 	must(b, os.WriteFile(proc+"/clear_refs", []byte("5"), 0)) // This resets VmHWM.
-	before := memory(b, proc, "RssAnon:")
+	before := memory(proc, "RssAnon:")
 	peak := before
 	var waits []time.Duration
 	for b.Loop() {
@@ -60,7 +64,7 @@ func measure(b *testing.B, n *node) {
 				b.Fatalf("status of a submit during the backup = %v", header.Status)
 			}
 			waits = append(waits, time.Since(began))
-			peak = max(peak, memory(b, proc, "RssAnon:"))
+			peak = max(peak, memory(proc, "RssAnon:"))
 		}
 		must(b, <-done)
 	}
@@ -68,19 +72,38 @@ func measure(b *testing.B, n *node) {
 	b.ReportMetric(float64(size)/1e6, "MB-state")
 	b.ReportMetric(peak, "MB-peak")
 	b.ReportMetric(peak-before, "MB-more")
-	b.ReportMetric(memory(b, proc, "VmHWM:"), "MB-resident")
+	b.ReportMetric(memory(proc, "VmHWM:"), "MB-resident")
 	b.ReportMetric(float64(len(waits)), "submits")
 	b.ReportMetric(waits[len(waits)*99/100].Seconds()*1000, "ms-p99")
 	b.ReportMetric(waits[len(waits)-1].Seconds()*1000, "ms-slowest")
 }
 
-// memory returns a field of a process's status, in megabytes.
-func memory(b *testing.B, proc, field string) float64 {
-	status, err := os.ReadFile(proc + "/status")
-	must(b, err)
+// measureTest reports the own memory of "recover --test". Every message of the state is waiting.
+func measureTest(b *testing.B, n *node) {
+	dir := b.TempDir()
+	n.smppctl("backup", dir)
+	var peak float64
+	for b.Loop() {
+		test := testCommand(b, dir)
+		test.Stderr = os.Stderr
+		must(b, test.Start())
+		proc := fmt.Sprint("/proc/", test.Process.Pid)
+		done := make(chan error, 1)
+		go func() { done <- test.Wait() }()
+		for pace := time.Tick(5 * time.Millisecond); len(done) == 0; <-pace {
+			peak = max(peak, memory(proc, "RssAnon:"))
+		}
+		must(b, <-done)
+	}
+	b.ReportMetric(float64(n.status().Store.FileSize)/1e6, "MB-state")
+	b.ReportMetric(peak, "MB-peak")
+}
+
+// memory returns a field of a process's status, in megabytes, or 0 if the process has ended.
+func memory(proc, field string) float64 {
+	status, _ := os.ReadFile(proc + "/status")
 	_, value, _ := strings.Cut(string(status), field)
 	var kib float64
-	_, err = fmt.Sscan(value, &kib)
-	must(b, err)
+	_, _ = fmt.Sscan(value, &kib)
 	return kib * 1024 / 1e6
 }

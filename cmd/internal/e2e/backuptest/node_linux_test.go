@@ -7,6 +7,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -137,10 +138,38 @@ func eventually(t testing.TB, what string, done func() bool) {
 
 func wantFailure(t *testing.T, cmd *exec.Cmd, want string) {
 	t.Helper()
+	wantExit(t, cmd, 1, want)
+}
+
+func wantExit(t *testing.T, cmd *exec.Cmd, code int, parts ...string) string {
+	t.Helper()
 	out, _ := cmd.CombinedOutput()
-	if cmd.ProcessState.ExitCode() != 1 || !strings.Contains(string(out), want) {
-		t.Fatalf("%q: %v, output:\n%s\nwant exit code 1 and %q", cmd.Args[1:], cmd.ProcessState, out, want)
+	if cmd.ProcessState.ExitCode() != code {
+		t.Fatalf("%q: %v, want exit code %d; output:\n%s", cmd.Args[1:], cmd.ProcessState, code, out)
 	}
+	wantParts(t, string(out), parts...)
+	return string(out)
+}
+
+// withFullDisk limits the size of a command's files, because only root can make a small disk.
+func withFullDisk(cmd *exec.Cmd) *exec.Cmd {
+	limited := exec.Command("sh", append([]string{"-c", `ulimit -f 8 && exec "$@"`, "sh"}, cmd.Args...)...)
+	limited.Env = cmd.Env
+	return limited
+}
+
+func copyOf(t *testing.T, dir string) string {
+	to := t.TempDir()
+	must(t, os.CopyFS(to, os.DirFS(dir)))
+	return to
+}
+
+// lock holds the lock of a running backup until the test ends.
+func lock(t *testing.T, dir string) {
+	folder, err := os.Open(dir)
+	must(t, err)
+	t.Cleanup(func() { folder.Close() })
+	must(t, syscall.Flock(int(folder.Fd()), syscall.LOCK_EX))
 }
 
 func wantParts(t *testing.T, out string, parts ...string) {

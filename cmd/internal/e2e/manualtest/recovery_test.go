@@ -191,7 +191,9 @@ func TestOnlyServerDies(t *testing.T) {
 	kill()
 	s.shell("echo cut short > /backup/state-2999-01-01-000000.sms.9-9.part-1") // It died during the next backup.
 	s.shell("rm -r /etc/smppbridge /etc/systemd /var/lib/smppbridge")
-	s.shell(asInstalled + firstBlock(t, "recovery.md", `<a id="my-only-server-has-died"></a>Restore a single server from backup`))
+	s.shell("export TMPDIR=" + s.root + "\n" + firstBlock(t, "recovery.md", "Test a backup"))
+	const withConfig = `smppctl() { command smppctl "$@" --config /etc/smppbridge/smppbridged.yaml; }; `
+	s.shell(asInstalled + withConfig + firstBlock(t, "recovery.md", `<a id="my-only-server-has-died"></a>Restore a single server from backup`))
 	s.shell("ls " + dropIns + "/key.conf")
 	s.start()
 

@@ -18,11 +18,13 @@
 '%s has the node''s own files: choose another folder': '%s 存放着节点自己的文件：请换一个目录'
 '%s has backups of cluster %s, but this node belongs to cluster %s. If the node has lost its data, restore it (smppbridged recover --help); otherwise, choose another folder': '%s 中是集群 %s 的备份，而本节点属于集群 %s。如果节点丢失了数据，请先恢复（smppbridged recover --help）；否则请换一个目录'
 '%s has backups of an earlier cluster with the same id %s. If the node has lost its data, restore it (smppbridged recover --help); otherwise, choose another folder': '%s 中是此前另一个集群的备份，它的 ID 也是 %s。如果节点丢失了数据，请先恢复（smppbridged recover --help）；否则请换一个目录'
+'%s has a backup of epoch %d, but this node is at epoch %d. A restored copy, such as a test machine, has probably written it. If this node is the one in production, stop the copy, move the folder''s whole content elsewhere, and back up once by hand. If this node has lost its data, restore it (smppbridged recover --help)': '%s 中有 epoch %d 的备份，而本节点处于 epoch %d。它很可能是从备份恢复出的副本（如测试机）写入的。如果本节点才是生产节点，请停止该副本，把目录中的全部内容移到别处，再手动备份一次。如果本节点丢失了数据，请先恢复（smppbridged recover --help）'
+'this backup is skipped: this node was restored, and the original node may still use %s. Scheduled backups resume when its newest snapshot is %d hours old': '已跳过本次备份：本节点是恢复出来的，原节点可能仍在使用 %s。其中最新的快照满 %d 小时后，定时备份会自动继续'
 'the node is at epoch %d, log entry %d, which is behind %s. If the node has lost its data, restore it (smppbridged recover --help); otherwise, choose another folder': '节点处于 epoch %d、第 %d 条日志，落后于 %s。如果节点丢失了数据，请先恢复（smppbridged recover --help）；否则请换一个目录'
 '%s is on the node''s own disk, which has %d MiB free. The backup needs %d MiB and must leave 1 GiB: free some space, or use another disk': '%s 与节点数据在同一块磁盘上，剩余 %d MiB。备份需要 %d MiB，且必须留出 1 GiB：请清理空间或换一块磁盘'
 '%s is on the node''s own disk, so one failure can destroy both; copy it to another machine': '%s 与节点数据在同一块磁盘上，一次故障就可能两者全丢；请把它复制到另一台机器'
 'an old snapshot remains: %w': '未能删除旧快照：%w'
-'other users can read the credentials in %s; mount its disk with umask=077, or use another': '其他用户可以读取 %s 中的凭据；请用 umask=077 挂载该磁盘，或换一块磁盘'
+'other users can read the credentials in %s; mount its disk with umask=077 (CIFS: file_mode=0600,dir_mode=0700), or use another': '其他用户可以读取 %s 中的凭据；请用 umask=077 挂载该磁盘（CIFS 用 file_mode=0600,dir_mode=0700），或换一块磁盘'
 'other users can replace the files in %s; give that folder to yourself, with mode 0700': '其他用户可以替换 %s 中的文件；请把该目录的属主改为自己，权限设为 0700'
 
 # The configuration.
@@ -39,6 +41,7 @@
 '%s now has cluster.bootstrap: false. If the node loses its data, it waits for a restore, instead of sending without its opt-outs and users.': '%s：已设置 cluster.bootstrap: false。今后节点如果丢失数据，会等待恢复，而不会在没有退订名单和用户的情况下继续发送。'
 'This node is not a service of systemd. To back up twice a day, add this line with "crontab -e":': '本节点不是 systemd 服务。要每天备份两次，请用 crontab -e 添加下面这一行：'
 'The backup repeats at 03:17 and 15:17. For its log, run: journalctl -u %s': '今后每天 03:17 和 15:17 自动备份。查看日志：journalctl -u %s'
+'To test the backup, run: smppbridged recover --backup %s --test': '测试备份：smppbridged recover --backup %s --test'
 'Scheduled backups are off.': '定时备份已停止。'
 'Remove the backup''s line with "crontab -e".': '请用 crontab -e 删除备份所在的那一行。'
 'the cluster still expects backups, so run this command again when the node works: %w': '集群仍在等待定时备份，请在节点恢复正常后再次运行本命令：%w'

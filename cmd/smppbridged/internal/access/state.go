@@ -72,6 +72,15 @@ func (s *state) load() (*table, []store.Record, error) {
 	return t, records, nil
 }
 
+// CountUsers returns the number of users in a store.
+func CountUsers(st *store.Store) (int, error) {
+	t, _, err := (&state{store: st}).load()
+	if err != nil {
+		return 0, err
+	}
+	return len(t.Users), nil
+}
+
 // local returns this node's table. The caller must not modify it.
 func (s *state) local() (*table, error) {
 	version := s.store.RegistryVersion()

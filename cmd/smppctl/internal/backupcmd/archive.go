@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"smppbridge/cmd/internal/backupdir"
 	"smppbridge/cmd/internal/runas"
@@ -127,5 +128,8 @@ func (a *archive) writeHeader(path string, info fs.FileInfo, size int) error {
 	}
 	header.Size = int64(size)
 	header.Format = tar.FormatGNU // It takes names in any encoding, and never rounds a time into the future.
+	// GNU tar stores these times where BusyBox and Python expect a prefix of the name.
+	header.AccessTime = time.Time{}
+	header.ChangeTime = time.Time{}
 	return a.out.WriteHeader(header)
 }

@@ -40,7 +40,7 @@ With --schedule, the backup then repeats twice a day. Without systemd, the comma
 cron, which uses --schedule=run. It also sets cluster.bootstrap: false, so that a node that has lost
 its data waits for a restore. To end the schedule, use --schedule=off.
 
-To restore, see: smppbridged recover --help`
+To test or restore a backup, see: smppbridged recover --help`
 
 // These are the values of --schedule.
 const (
@@ -118,17 +118,24 @@ func (b *backup) run(ctx context.Context, dir string) (err error) {
 	if err != nil {
 		return err
 	}
-	unlock, err := lockFolder(b.dir)
-	if err != nil {
-		return err
-	}
-	defer unlock()
 	if err := b.chooseNode(); err != nil {
 		return err
 	}
 	if err := b.inspectNode(ctx); err != nil {
 		return err
 	}
+	// A copy must not even take the lock, because the original's timer fires in the same minute.
+	if b.schedule == scheduleRun && b.isUsedByEarlierEpoch() {
+		b.warn(b.sprintf("this backup is skipped: this node was restored, and the original node may still use %s. "+
+			"Scheduled backups resume when its newest snapshot is %d hours old", b.dir, abandonedAfter/time.Hour))
+		b.record(ctx, false)
+		return nil
+	}
+	unlock, err := lockFolder(b.dir)
+	if err != nil {
+		return err
+	}
+	defer unlock()
 	var scheduled *job
 	if b.schedule == scheduleOn {
 		scheduled, err = b.newJob()
@@ -156,8 +163,9 @@ func (b *backup) run(ctx context.Context, dir string) (err error) {
 		if err := b.startSchedule(ctx, scheduled); err != nil {
 			return err
 		}
+		b.say(b.sprintf("To test the backup, run: smppbridged recover --backup %s --test", cli.ShellWord(b.dir)))
 	}
-	b.record(ctx, stale)
+	b.record(ctx, !stale)
 	if b.config != nil {
 		b.say(b.sprintf("The backup in %s is complete.", b.dir))
 	}
@@ -216,10 +224,10 @@ func (b *backup) saveJournal() error {
 	return nil
 }
 
-// record tells the cluster of the backup. A failure is only a warning, because the files are complete.
-func (b *backup) record(ctx context.Context, stale bool) {
+// record tells the cluster of the run. A failure is only a warning, because it affects no file.
+func (b *backup) record(ctx context.Context, saved bool) {
 	// Each scheduled run reports the schedule again, because a restored state may not know of it.
-	report := adminapi.BackupReport{Saved: !stale}
+	report := adminapi.BackupReport{Saved: saved}
 	if b.schedule != "" {
 		report.Schedule = adminapi.ScheduleOn
 	}

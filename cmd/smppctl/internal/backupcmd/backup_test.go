@@ -147,6 +147,9 @@ func archived(t *testing.T, b *backup, configFile string) (entries []string) {
 			return entries
 		}
 		must(t, err)
+		if !header.AccessTime.IsZero() || !header.ChangeTime.IsZero() {
+			t.Errorf("%s has times that BusyBox reads as a part of its name", header.Name)
+		}
 		content, err := io.ReadAll(r)
 		must(t, err)
 		if strings.HasSuffix(header.Name, "key") {

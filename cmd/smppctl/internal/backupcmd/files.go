@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"syscall"
 
 	"github.com/spf13/cobra"
 
@@ -52,7 +53,9 @@ func writeFile(ctx context.Context, name string, publish publisher, fill func(*o
 
 // syncFolderOf makes the name of a new file durable. Some file systems cannot sync a directory.
 func syncFolderOf(cmd *cobra.Command, name string) {
-	if err := store.SyncDir(filepath.Dir(name)); err != nil {
+	err := store.SyncDir(filepath.Dir(name))
+	isUnsupported := errors.Is(err, syscall.EINVAL) || errors.Is(err, errors.ErrUnsupported)
+	if err != nil && !isUnsupported {
 		cmd.PrintErrln("smppctl: warning: a power cut soon after this command may remove the backup:", err)
 	}
 }

@@ -22,7 +22,27 @@ const (
 	keptSnapshots = 6
 	ownDiskMargin = 1 << 30 // bytes that a backup must leave free on the node's disk
 	mebibyte      = 1 << 20
+
+	// A node that has added no snapshot for this long has missed a scheduled backup.
+	abandonedAfter = 18 * time.Hour
 )
+
+// isUsedByEarlierEpoch reports whether the node that this one was restored from may still back up to
+// the folder. The file's time counts, because the date in its name lacks a time zone.
+func (b *backup) isUsedByEarlierEpoch() bool {
+	snapshots, _ := backupdir.List(b.dir) // The backup reports a fault.
+	if len(snapshots) == 0 {
+		return false
+	}
+	newest := snapshots[len(snapshots)-1]
+	isEarlier := newest.ClusterID == b.cluster.ClusterID && newest.Epoch < b.cluster.Epoch
+	if !isEarlier {
+		return false
+	}
+	info, err := os.Stat(filepath.Join(b.dir, newest.Name()))
+	// A time far in the future is wrong, and must not suspend the backups until then.
+	return err != nil || time.Since(info.ModTime()).Abs() < abandonedAfter
+}
 
 // lockFolder keeps other backups out of dir. It never creates dir, whose disk may not be mounted.
 func lockFolder(dir string) (unlock func(), err error) {
@@ -98,7 +118,15 @@ func (b *backup) ownSnapshots() ([]backupdir.Snapshot, error) {
 				"If the node has lost its data, restore it (smppbridged recover --help); otherwise, choose another folder", b.dir, id, b.cluster.ClusterID)
 		}
 	}
-	isRecreated := len(snapshots) > 0 && b.cluster.Epoch == 1 && b.hasJournalOfOtherLineage()
+	if len(snapshots) == 0 {
+		return nil, nil
+	}
+	if newest := snapshots[len(snapshots)-1]; newest.Epoch > b.cluster.Epoch {
+		return nil, textfile.Errorf("%s has a backup of epoch %d, but this node is at epoch %d. A restored copy, such as a test machine, has probably written it. "+
+			"If this node is the one in production, stop the copy, move the folder's whole content elsewhere, and back up once by hand. "+
+			"If this node has lost its data, restore it (smppbridged recover --help)", b.dir, newest.Epoch, b.cluster.Epoch)
+	}
+	isRecreated := b.cluster.Epoch == 1 && b.hasJournalOfOtherLineage()
 	if isRecreated {
 		return nil, textfile.Errorf("%s has backups of an earlier cluster with the same id %s. "+
 			"If the node has lost its data, restore it (smppbridged recover --help); otherwise, choose another folder", b.dir, b.cluster.ClusterID)
@@ -202,7 +230,7 @@ func (b *backup) warnOfAccess() {
 	}
 	hasArchive := syscall.Stat(archiveName, &archive) == nil
 	if hasArchive && archive.Mode&0o044 != 0 {
-		b.warn(b.sprintf("other users can read the credentials in %s; mount its disk with umask=077, or use another", archiveName))
+		b.warn(b.sprintf("other users can read the credentials in %s; mount its disk with umask=077 (CIFS: file_mode=0600,dir_mode=0700), or use another", archiveName))
 	}
 	// The archive's owner is this user as the file system sees it, also with NFS's root_squash.
 	hasOtherOwner := hasArchive && folder.Uid != 0 && folder.Uid != archive.Uid

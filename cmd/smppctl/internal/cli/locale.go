@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"io"
 	"os"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -45,10 +44,8 @@ func defaultLanguage(onTerminal bool) string {
 	if lang := os.Getenv("SMPPCTL_LANG"); lang != "" {
 		return lang
 	}
-	var locale languageCode
-	Must(locale.Set(cmp.Or(os.Getenv("LC_ALL"), os.Getenv("LC_MESSAGES"), os.Getenv("LANG"))))
-	if onTerminal && wording.Languages()[string(locale)] != nil && !terminal.LacksSimplifiedChinese() {
-		return string(locale)
+	if onTerminal {
+		return terminal.LocaleLanguage()
 	}
 	return English
 }
@@ -93,10 +90,7 @@ func (c *languageCode) String() string { return string(*c) }
 func (c *languageCode) Type() string   { return "string" }
 
 func (c *languageCode) Set(locale string) error {
-	if i := strings.IndexAny(locale, "_-."); i > 0 {
-		locale = locale[:i]
-	}
-	*c = languageCode(strings.ToLower(locale))
+	*c = languageCode(terminal.LanguageOf(locale))
 	return nil
 }
 

@@ -129,18 +129,9 @@ func (d *doctor) runsWithoutService() bool {
 // systemd passes them.
 func (d *doctor) serviceFiles() (files []string) {
 	dir, _ := filepath.Abs(filepath.Dir(d.File)) // The file has been read.
-	named := []string{filepath.Base(d.File), d.written.Notify.URLFile}
-	if oidc := d.written.HTTP.OIDC; oidc.Issuer != "" {
-		named = append(named, oidc.ClientSecretFile)
-	}
-	for _, used := range nodefiles.UsedFiles(d.written) {
-		named = append(named, used...)
-	}
-	slices.Sort(named)
-	for _, file := range slices.Compact(named) {
+	for _, file := range append(nodefiles.UsedPaths(d.written), filepath.Base(d.File)) {
 		name := filepath.Base(file)
 		switch {
-		case file == "":
 		case filepath.IsAbs(file):
 			files = append(files, file)
 		case !configs.IsUnresolved(file):
