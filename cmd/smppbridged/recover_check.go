@@ -26,6 +26,10 @@ import (
 const (
 	defaultTempDir = "/var/tmp" // /tmp is often in memory.
 	testDiskMargin = 1 << 30    // bytes that a test leaves free, because a node may use the same disk
+
+	// A recovery changes all unfinished messages in one transaction, which takes about 1.5 KB of memory
+	// for each. A test must not take that memory from a running node with a large backlog.
+	maxTestedBacklog = 10_000
 )
 
 // runTest is "recover --test". It writes only to its temporary folder, and opens no socket.
@@ -107,7 +111,12 @@ func (r *recoverer) testState(st *store.Store, raftDir string) error {
 	}
 	r.say("            recovery point: %s (UTC+8)", chinaTime(st.Clock()))
 	r.say("            accounts: %d, users: %d, opt-outs: %d, waiting messages: %d", counts.Accounts, counts.Users, counts.OptOuts, counts.Waiting)
-	_, err = cluster.Recover(r.clusterConfig(raftDir), st)
+	lastStep := cluster.Recover
+	if counts.Unfinished > maxTestedBacklog {
+		r.say("            the last step, which marks messages for a lookup, is skipped to save memory: over %d are unfinished", maxTestedBacklog)
+		lastStep = cluster.PlanRecovery
+	}
+	_, err = lastStep(r.clusterConfig(raftDir), st)
 	return r.blameSnapshot(err)
 }
 

@@ -4,7 +4,6 @@ import (
 	"flag"
 	"fmt"
 	"os"
-	"os/exec"
 	"slices"
 	"strings"
 	"testing"
@@ -36,11 +35,7 @@ func BenchmarkBackup(b *testing.B) {
 // fill submits long messages until the state has the size.
 func (n *node) fill(size int64) {
 	for n.status().Store.FileSize < size {
-		load := exec.Command(daemontest.Program(n.t, "smppload"), "--addr", n.smpp, "--system-id", "shop", "--password", daemontest.Password,
-			"--duration", "0", "--messages", "10000", "--binds", "1", "--text", "{n}"+strings.Repeat("长", 900))
-		if out, err := load.CombinedOutput(); err != nil {
-			n.t.Fatalf("smppload: %v\n%s", err, out)
-		}
+		n.submitMany(10_000, strings.Repeat("长", 900))
 	}
 }
 

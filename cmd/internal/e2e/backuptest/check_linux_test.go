@@ -48,8 +48,8 @@ func TestRecoverTestsABackup(t *testing.T) {
 		before := files(t, dir)
 		out := wantExit(t, testCommand(t, dir), 0, "recovery point: 20", "accounts: 1, users: 1, opt-outs: 2, waiting messages: 1",
 			"days within journal.retention: 1", "no checksum", "has passed")
-		if files(t, dir) != before || strings.Contains(out, "warning") {
-			t.Errorf("the test changed the folder, or warned:\n%s", out)
+		if files(t, dir) != before || strings.Contains(out, "warning") || strings.Contains(out, "skipped") {
+			t.Errorf("the test changed the folder, warned or skipped a step:\n%s", out)
 		}
 		wantExit(t, testCommand(t, dir+"/"+snapshot), 0, "a single snapshot")
 	})
@@ -133,4 +133,13 @@ func TestRecoverTestsABackup(t *testing.T) {
 			wantParts(t, string(out), want)
 		}
 	})
+}
+
+func TestLargeBacklogIsNotRewritten(t *testing.T) {
+	t.Parallel()
+	n, snapshot := startNode(t, "journal: {enabled: false}\n"), t.TempDir()+"/snapshot"
+	n.submit()
+	n.submitMany(10_000, "hello")
+	n.smppctl("cluster", "snapshot", snapshot)
+	wantExit(t, testCommand(t, snapshot), 0, "waiting messages: 10001", "skipped to save memory")
 }

@@ -121,6 +121,14 @@ func (n *node) submit() {
 	n.smppctl("send", "--addr", n.smpp, "--account", "shop", "--phone", "13800130001", "--text", "hello", "--wait", "0s")
 }
 
+func (n *node) submitMany(count int, text string) {
+	load := exec.Command(daemontest.Program(n.t, "smppload"), "--addr", n.smpp, "--system-id", "shop", "--password", daemontest.Password,
+		"--duration", "0", "--messages", fmt.Sprint(count), "--binds", "1", "--text", "{n}"+text)
+	if out, err := load.CombinedOutput(); err != nil {
+		n.t.Fatalf("smppload: %v\n%s", err, out)
+	}
+}
+
 func (n *node) status() (s adminapi.Status) {
 	n.t.Helper()
 	must(n.t, json.Unmarshal([]byte(n.smppctl("status", "--json")), &s))

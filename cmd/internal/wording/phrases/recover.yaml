@@ -119,6 +119,7 @@
 '            %d MiB read so far, now at %s': '            已读取 %d MiB，正在读取 %s'
 '            recovery point: %s (UTC+8)': '            恢复点：%s（北京时间）'
 '            accounts: %d, users: %d, opt-outs: %d, waiting messages: %d': '            账号 %d 个，用户 %d 个，退订 %d 条，待发短信 %d 条'
+'            the last step, which marks messages for a lookup, is skipped to save memory: over %d are unfinished': '            未完成的短信超过 %d 条，为节省内存，已跳过最后一步（把短信标记为待查询）'
 '            a single snapshot has neither the configuration nor the journal': '            单个快照不含配置和短信记录'
 'config      %s is readable; it has no checksum, so a changed value would not be noticed': '配置        %s 可以读取；它没有校验和，其中的值即使有变也无法发现'
 'journal     none, because journal.enabled is false': '短信记录    无，因为 journal.enabled 为 false'

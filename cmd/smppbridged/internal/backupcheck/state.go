@@ -15,6 +15,7 @@ const recordsPerRead = 1000
 type Counts struct {
 	Accounts, Users, OptOuts int
 	Waiting                  uint64 // messages that no provider is known to have accepted
+	Unfinished               uint64 // those, and the messages that await a delivery report
 }
 
 // Count reads the counts from a restored state.
@@ -28,6 +29,7 @@ func Count(st *store.Store) (c Counts, err error) {
 	}
 	byState := st.Figures().Messages
 	c.Waiting = byState[store.StateAccepted] + byState[store.StateSending] + byState[store.StateRetry] + byState[store.StateUncertain]
+	c.Unfinished = c.Waiting + byState[store.StateSent]
 	c.Users, err = access.CountUsers(st)
 	if err != nil {
 		return c, err
