@@ -32,7 +32,7 @@ const (
 	maxTestedBacklog = 10_000
 )
 
-// runTest is "recover --test". It writes only to its temporary folder, and opens no socket.
+// runTest is "recover --test". It writes only to its temporary folder, and uses no network.
 func (r *recoverer) runTest(cmd *cobra.Command) error {
 	hasExcludedFlag := slices.ContainsFunc([]string{"config", "yes", "replace", "restored"}, cmd.Flags().Changed)
 	if r.backup == "" || hasExcludedFlag {

@@ -34,13 +34,13 @@ func localeEncoding() encoding.Encoding {
 	return nil
 }
 
-// LacksSimplifiedChinese reports whether the locale's encoding cannot show our Chinese sentences.
-func LacksSimplifiedChinese() bool { return localeEncoding() == traditionalchinese.Big5 }
+// lacksSimplifiedChinese reports whether the locale's encoding cannot show our Chinese sentences.
+func lacksSimplifiedChinese() bool { return localeEncoding() == traditionalchinese.Big5 }
 
 // LocaleLanguage returns "zh" if the locale asks for Chinese and can show ours, and otherwise "en".
 func LocaleLanguage() string {
 	locale := cmp.Or(os.Getenv("LC_ALL"), os.Getenv("LC_MESSAGES"), os.Getenv("LANG"))
-	if LanguageOf(locale) == "zh" && !LacksSimplifiedChinese() {
+	if LanguageOf(locale) == "zh" && !lacksSimplifiedChinese() {
 		return "zh"
 	}
 	return "en"
