@@ -5,7 +5,6 @@ import (
 
 	"smppbridge/bridge/accounts"
 	"smppbridge/bridge/httpapi/access"
-	"smppbridge/bridge/internal/streak"
 	"smppbridge/cluster/gather"
 	"smppbridge/configs"
 	"smppbridge/smpp"
@@ -30,8 +29,7 @@ func SessionRefusals(b *Bridge) func(*smpp.Session, smpp.Destination, error) {
 }
 
 // FailedHandshakes returns the callback for a TLS handshake that fails after its ClientHello. The
-// callback records a refused login, with the operation refusal.OpBind or refusal.OpHTTP. It does
-// nothing without Config.Registerer.
+// callback records a refused login, with the operation refusal.OpBind or refusal.OpHTTP.
 func FailedHandshakes(b *Bridge) func(operation string, from netip.AddrPort) {
-	return streak.In(b.cfg.Registerer, b.state).FailedHandshake
+	return b.sessions.FailedHandshake
 }

@@ -155,7 +155,7 @@ func New(cfg Config) (*Bridge, error) {
 	b.catalogs = catalog.NewAccounts(b.state, cfg.Catalog, cfg.Registerer)
 	monitor.Answered = b.catalogs.NoteAnswer
 	b.policy = policy.NewCurrent(b.state, policyHooks(b), cfg.Registerer)
-	b.streaks = streak.In(cfg.Registerer, b.state)
+	b.streaks = b.policy.Streaks()
 	monitor.Queried = b.streaks.Queried
 	b.results = newResultMetrics(b.policy, b.streaks, cfg.Registerer)
 	keptTexts := keptlist.New(b.state, b.policy, cfg.Retention)
@@ -170,7 +170,12 @@ func New(cfg Config) (*Bridge, error) {
 	b.operations = newOperations(b.state, b.policy)
 	b.Pumping, b.dead = pumping.NewDetector(b.state, b.policy, cfg.Registerer), deadnumbers.NewRecorder(b.state)
 	b.handset = handset.NewTimes(cfg.Registerer)
-	b.streaks.ObserveBeside(b.dead, b.handset)
+	store.ObserveResults(cfg.Store, store.ResultObserver{
+		End:     b.streaks.ObserveEnd,
+		Report:  b.streaks.ObserveReport,
+		Past:    b.streaks.ObservePast,
+		Handset: b.handset.ObserveHandset,
+	})
 	b.Again = &again.Repeater{Node: b.state, Policy: b.policy, Acceptor: b.acceptor, Kept: keptTexts}
 	b.courier = delivery.NewCourier(b.state, b.policy, b.sessions, cfg.Session.ResponseTimeout, cfg.Registerer)
 	b.courier.OnIncoming = cfg.OnIncoming
@@ -187,7 +192,7 @@ func New(cfg Config) (*Bridge, error) {
 	b.outcomes = outcome.NewOutcomes(outcome.Options{Node: b.state, Policy: b.policy, Sender: b.cfg.Sender, Retention: cfg.Retention,
 		ByBizID: byBizID, QuerierOf: monitor.QuerierOf, AskEarly: cfg.AskEarly, Expire: beforePurge, Registerer: cfg.Registerer})
 	b.quality = quality.NewController(b.state, b.policy, cfg.Quality)
-	b.dispatcher = dispatch.NewDispatcher(dispatch.Options{Node: b.state, Policy: b.policy, Sender: b.cfg.Sender, Outcomes: b.outcomes,
+	b.dispatcher = dispatch.NewDispatcher(dispatch.Options{Node: b.state, Policy: b.policy, Sender: b.cfg.Sender, Monitor: monitor, Outcomes: b.outcomes,
 		Prefer: (&quality.Chooser{Store: cfg.Store}).Prefer, Carrier: journal.Carrier, StreamGap: cfg.StreamGap, Registerer: cfg.Registerer})
 	b.secondWay = secondway.NewWatcher(b.state, b.policy, func() bool { return b.Paused() || b.outcomes.UncheckedBefore() != 0 }, cfg.Registerer)
 	b.secondWay.Ask = b.outcomes.AskNow

@@ -10,7 +10,6 @@ import (
 
 	"smppbridge/bridge/internal/series"
 	"smppbridge/bridge/internal/streak"
-	"smppbridge/bridge/internal/unroutable"
 	"smppbridge/bridge/policy"
 	"smppbridge/store"
 )
@@ -40,7 +39,7 @@ func newResultMetrics(current *policy.Current, streaks *streak.Counts, reg prome
 		streaks:    streaks,
 		byAccount:  counter("smppbridge_bridge_results_total", "account"),
 		byTemplate: counter("smppbridge_bridge_template_results_total", "template"),
-		unroutable: unroutable.Counter(reg),
+		unroutable: streaks.UnroutableTotal,
 		kept: promauto.With(reg).NewCounterVec(prometheus.CounterOpts{
 			Name: "smppbridge_bridge_kept_results_total",
 			Help: "The failures in smppbridge_bridge_results_total that are unmatched texts of an account with keep_unmatched.",

@@ -77,6 +77,7 @@ func (s *Store) stage(entries []Entry, results []Result) error {
 	for i := range entries {
 		t.observed = s.finals.observe != nil && s.begins.isLeader(s.finals.node)
 		t.phoneObserver = s.phoneObserver
+		t.observer = s.observer
 		t.steps.beginEntry(entries[i].Index)
 		s.finalReporter.beginEntry(t, entries[i].Index, &s.begins)
 		var err error

@@ -266,8 +266,8 @@ func (t *txn) deliveryReport(d *DeliveryReport, a *attemptRecord) ReportCode {
 		t.book(a, m, &Status{})
 	}
 	t.final(d.Number, &was, end{attempt: a, ending: d.Ending, err: d.Err, code: d.Code, doneAt: d.DoneAt})
-	if o, ok := t.phoneObserver.(fullObserver); ok {
-		o.ObserveReport(a.route, m.phone, a.id, a.begun, t.at)
+	if t.observer.Report != nil {
+		t.observer.Report(a.route, m.phone, a.id, a.begun, t.at)
 	}
 	t.view.touch(WatchOutcome)
 	return ReportApplied

@@ -115,8 +115,8 @@
 // ReportFinals passes the last step of each message to the message log. It does so only on the
 // leader, and after the commit (final_messages.go).
 //
-// ReadAccepted and ObservePhones show the traffic of selected accounts (traffic.go). The
-// observer can also receive the time of each delivery (handset.go).
+// ReadAccepted and ObservePhones show the traffic of selected accounts (traffic.go). ObserveResults
+// shows the results of all accounts, and the time of each delivery (handset.go).
 //
 // # Other data
 //

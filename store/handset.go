@@ -1,12 +1,5 @@
 package store
 
-// A handsetObserver is a PhoneObserver that also receives the time from a message's acceptance to
-// its delivery. Like the callback of ObserveFinals, and only together with one, it is called during
-// Commit and on one node of the cluster.
-type handsetObserver interface {
-	ObserveHandset(class, route string, ms int64)
-}
-
 // A handsetTime is the time that one message took to reach the handset.
 type handsetTime struct {
 	class, route string
@@ -53,11 +46,10 @@ func (t *txn) classOf(n Number, raw []byte, call *attemptRecord) string {
 
 // reportHandsetTimes passes the times of a committed transaction to the observer.
 func (t *txn) reportHandsetTimes() {
-	o, ok := t.phoneObserver.(handsetObserver)
-	if !ok {
+	if t.observer.Handset == nil {
 		return
 	}
 	for _, h := range t.handsetTimes {
-		o.ObserveHandset(h.class, h.route, h.ms)
+		t.observer.Handset(h.class, h.route, h.ms)
 	}
 }

@@ -156,6 +156,7 @@ func observeEverything(s *Store, node string) {
 	ObserveFinals(s, node, func(FinalCount) {})
 	ReportFinals(s, node, 0, everyFinal{})
 	ObservePhones(s, everyPhone{})
+	ObserveResults(s, ResultObserver{Handset: func(string, string, int64) {}})
 }
 
 type everyStep struct{}
@@ -171,6 +172,5 @@ func (everyFinal) Receive([]FinalMessage)           {}
 
 type everyPhone struct{}
 
-func (everyPhone) Wants([]byte) bool                    { return true }
-func (everyPhone) Observe(PhoneResult)                  {}
-func (everyPhone) ObserveHandset(string, string, int64) {}
+func (everyPhone) Wants([]byte) bool   { return true }
+func (everyPhone) Observe(PhoneResult) {}

@@ -12,7 +12,7 @@ import (
 // recalledMessages keeps the start with a large state quick.
 const recalledMessages = 100_000
 
-// pastCalls holds the arguments of fullObserver.ObservePast.
+// pastCalls holds the arguments of ResultObserver.Past.
 type pastCalls struct {
 	results              []PhoneResult
 	missedUpTo, lastCall int64
@@ -20,8 +20,7 @@ type pastCalls struct {
 
 // recall tells the observer the results of the latest calls. The caller must hold s.turn.
 func (s *Store) recall() {
-	o, ok := s.phoneObserver.(fullObserver)
-	if !ok {
+	if s.observer.Past == nil {
 		return
 	}
 	if s.staged != nil {
@@ -34,7 +33,7 @@ func (s *Store) recall() {
 		past = pastCalls{missedUpTo: s.machine.meta.clock, lastCall: s.machine.meta.clock}
 	}
 	slices.Reverse(past.results)
-	o.ObservePast(past.results, past.missedUpTo, past.lastCall)
+	s.observer.Past(past.results, past.missedUpTo, past.lastCall)
 }
 
 // read goes backwards through about limit messages. It stops where a purge has been, because that

@@ -7,11 +7,7 @@ import (
 	bolt "go.etcd.io/bbolt"
 )
 
-type pastObserver struct {
-	PhoneObserver
-	fullObserver
-	pastCalls
-}
+type pastObserver struct{ pastCalls }
 
 func (o *pastObserver) ObservePast(results []PhoneResult, missedUpTo, lastCall int64) {
 	o.pastCalls = pastCalls{results, missedUpTo, lastCall}
@@ -44,10 +40,10 @@ func TestObserverLearnsThePast(t *testing.T) {
 	h.apply(&Skip{}) // two restarts
 	h.apply(&Skip{})
 	at := h.callAndDeliver(2, 1)
-	ObservePhones(h.Store, o)
+	ObserveResults(h.Store, ResultObserver{Past: o.ObservePast})
 	want("the registration", at)
 
-	ObservePhones(follower.Store, o)
+	ObserveResults(follower.Store, ResultObserver{Past: o.ObservePast})
 	if err := follower.Restore(bytes.NewReader(h.snapshot())); err != nil {
 		t.Fatal(err)
 	}

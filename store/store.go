@@ -79,6 +79,7 @@ type Store struct {
 	registryVersion uint64 // guarded by mu
 
 	finalReporter *finalReporter // guarded by turn; may be nil
+	observer      ResultObserver // guarded by turn
 	phoneObserver PhoneObserver  // guarded by turn; may be nil
 
 	buffers writeBuffers // staged changes not yet passed to bbolt (guarded by turn)

@@ -52,31 +52,43 @@ type PhoneObserver interface {
 	Observe(PhoneResult)
 }
 
-// A fullObserver is a PhoneObserver with further methods, under the same rules.
-type fullObserver interface {
-	// ObserveEnd receives the final states of all accounts. calledAt is the start of the last call, or
-	// 0 without one. The text is encoded, and valid only during the call; it is empty if it was erased.
-	// answered is true if the result comes from the provider.
-	ObserveEnd(x PhoneResult, calledAt int64, template string, text []byte, answered bool)
-	// ObserveReport receives each delivery report that ends a message.
-	ObserveReport(route, phone string, call AttemptID, calledAt, at int64)
-	// ObservePast replaces all earlier results: at the registration, after a snapshot, and after a Rewind.
+// A ResultObserver receives the results of all accounts, under the rules for a PhoneObserver. Each
+// function is optional.
+type ResultObserver struct {
+	// End receives each final state. calledAt is the start of the last call, or 0 without one. The
+	// text is encoded, and valid only during the call; it is empty if it was erased. answered is true
+	// if the result comes from the provider.
+	End func(x PhoneResult, calledAt int64, template string, text []byte, answered bool)
+	// Report receives each delivery report that ends a message.
+	Report func(route, phone string, call AttemptID, calledAt, at int64)
+	// Past replaces all earlier results: at the registration, after a snapshot, and after a Rewind.
 	// It receives those of the calls after missedUpTo, oldest first. Their At is the start of the call.
-	ObservePast(results []PhoneResult, missedUpTo, lastCall int64)
+	Past func(results []PhoneResult, missedUpTo, lastCall int64)
+	// Handset receives the time from a message's acceptance to its delivery. Like the callback of
+	// ObserveFinals, and only together with one, it is called during Commit and on one node of the cluster.
+	Handset func(class, route string, ms int64)
 }
 
-// ObservePhones registers an observer. It replaces any earlier observer.
+// ObserveResults registers an observer. It replaces any earlier ResultObserver.
+func ObserveResults(s *Store, o ResultObserver) {
+	s.turn.Lock()
+	defer s.turn.Unlock()
+	s.observer = o
+	s.recall()
+}
+
+// ObservePhones registers an observer. It replaces any earlier PhoneObserver.
 func ObservePhones(s *Store, o PhoneObserver) {
 	s.turn.Lock()
 	defer s.turn.Unlock()
 	s.phoneObserver = o
-	s.recall()
 }
 
-// observePhone tells the PhoneObserver that a message has reached its final state. It changes
+// observePhone tells the observers that a message has reached its final state. It changes
 // nothing in the store.
 func (t *txn) observePhone(raw, account []byte, was *Status, e *end) {
-	if t.phoneObserver == nil {
+	wanted := t.phoneObserver != nil && was.Attempt != 0 && t.phoneObserver.Wants(account)
+	if !wanted && t.observer.End == nil {
 		return
 	}
 	var call attemptRecord
@@ -97,16 +109,16 @@ func (t *txn) observePhone(raw, account []byte, was *Status, e *end) {
 		Account: string(account), Phone: string(d.octets(maxString)), Route: call.route,
 		Ending: e.ending, Err: e.err, AcceptedAt: was.AcceptedAt, At: t.at,
 	}
-	if was.Attempt != 0 && t.phoneObserver.Wants(account) {
+	if wanted {
 		t.phoneObserver.Observe(x)
 	}
-	if o, ok := t.phoneObserver.(fullObserver); ok {
+	if t.observer.End != nil {
 		template := call.template
 		if template == "" {
 			d.off = v.texts
 			d.skipToTemplate(v.flags)
 			template = string(d.octets(maxString))
 		}
-		o.ObserveEnd(x, call.begun, template, text, e.attempt != nil || e.code != "")
+		t.observer.End(x, call.begun, template, text, e.attempt != nil || e.code != "")
 	}
 }

@@ -58,6 +58,7 @@ type txn struct {
 	view      changes     // changes that become visible to readers after the commit
 
 	finalReporter *finalReporter // nil if ReportFinals was not called
+	observer      ResultObserver // empty if ObserveResults was not called
 	phoneObserver PhoneObserver  // nil if ObservePhones was not called
 	recallDue     bool           // Store.recall must follow the commit
 

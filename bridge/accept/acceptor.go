@@ -56,7 +56,7 @@ type Acceptor struct {
 
 // NewAcceptor returns an Acceptor. The caller must start Run before the first submit.
 func NewAcceptor(o Options) *Acceptor {
-	a := &Acceptor{node: o.Node, policy: o.Policy, sessions: o.Sessions, statusOf: o.StatusOf, metrics: newAcceptMetrics(o.Registerer, o.Node)}
+	a := &Acceptor{node: o.Node, policy: o.Policy, sessions: o.Sessions, statusOf: o.StatusOf, metrics: newAcceptMetrics(o.Registerer, o.Policy.Streaks())}
 	a.onRefusal, a.tracer = o.OnRefusal, o.Tracer
 	a.batcher = newBatcher(a, o.QueueOctets, o.Registerer)
 	a.acks = newAcks(a, o.Registerer)

@@ -54,6 +54,6 @@ func (a *Acceptor) countDeclinedOffer(s *submission) {
 		return kept.IsOffer(r.Err) || isOverDayLimit
 	}
 	if slices.ContainsFunc(s.direct.results, isDeclined) {
-		a.metrics.refusedTexts.WithLabelValues(s.account.SystemID).Inc()
+		a.metrics.streaks.RefusedTextsTotal.WithLabelValues(s.account.SystemID).Inc()
 	}
 }

@@ -8,12 +8,10 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promauto"
 
-	"smppbridge/bridge/internal/kept"
 	"smppbridge/bridge/internal/series"
 	"smppbridge/bridge/internal/streak"
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/refusal"
-	"smppbridge/bridge/state"
 	"smppbridge/bridge/template"
 	"smppbridge/smpp"
 )
@@ -29,13 +27,12 @@ type acceptMetrics struct {
 	unsettled  prometheus.Counter
 	latency    prometheus.Histogram
 
-	refusedTexts *prometheus.CounterVec // shared with package policy
-
 	mu sync.RWMutex
 	ok map[string]prometheus.Counter // each account's ESME_ROK counter, guarded by mu
 }
 
-func newAcceptMetrics(reg prometheus.Registerer, node *state.Node) *acceptMetrics {
+func newAcceptMetrics(reg prometheus.Registerer, streaks *streak.Counts) *acceptMetrics {
+	streaks.ExportTo(reg)
 	f := promauto.With(reg)
 	return &acceptMetrics{
 		submits: f.NewCounterVec(prometheus.CounterOpts{
@@ -50,8 +47,7 @@ func newAcceptMetrics(reg prometheus.Registerer, node *state.Node) *acceptMetric
 		throttled: f.NewCounterVec(prometheus.CounterOpts{
 			Name: "smppbridge_bridge_throttled_submits_total",
 			Help: "Submits refused by a rate, quota, budget or cap, by account. A pause has the same status, but does not count."}, []string{"account"}),
-		streaks:      streak.In(reg, node),
-		refusedTexts: kept.RefusedCounter(reg),
+		streaks: streaks,
 		unsettled: f.NewCounter(prometheus.CounterOpts{
 			Name: "smppbridge_bridge_unsettled_total",
 			Help: "Submits whose session was closed without a response because the outcome of the commit was unknown."}),

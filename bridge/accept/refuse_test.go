@@ -7,12 +7,13 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/testutil"
 
+	"smppbridge/bridge/internal/streak"
 	"smppbridge/bridge/refusal"
 	"smppbridge/bridge/state"
 )
 
 func TestOnlyALimitThrottles(t *testing.T) {
-	m := newAcceptMetrics(prometheus.NewRegistry(), &state.Node{})
+	m := newAcceptMetrics(prometheus.NewRegistry(), streak.New(&state.Node{}))
 	var got []string
 	for _, reason := range refusal.All() {
 		m.refused(reason.Name, reason)

@@ -8,6 +8,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"golang.org/x/sync/errgroup"
 
+	"smppbridge/bridge/internal/liveness"
 	"smppbridge/bridge/internal/pauseall"
 	"smppbridge/bridge/outcome"
 	"smppbridge/bridge/policy"
@@ -21,6 +22,7 @@ type Options struct {
 	Policy     *policy.Current
 	Sender     provider.Sender
 	Outcomes   *outcome.Outcomes
+	Monitor    *liveness.Monitor     // must see the calls of Sender; nil = no pings
 	Prefer     PreferFunc            // optional
 	Registerer prometheus.Registerer // nil = metrics are not registered
 
@@ -37,6 +39,7 @@ type Dispatcher struct {
 	node     *state.Node
 	policy   *policy.Current
 	sender   provider.Sender
+	monitor  *liveness.Monitor
 	outcomes *outcome.Outcomes
 	prefer   PreferFunc
 	carrier  carrierFunc
@@ -50,7 +53,8 @@ type Dispatcher struct {
 
 // NewDispatcher returns a Dispatcher that is idle until Lead is called.
 func NewDispatcher(o Options) *Dispatcher {
-	d := &Dispatcher{node: o.Node, policy: o.Policy, sender: o.Sender, outcomes: o.Outcomes, prefer: o.Prefer, metrics: newDispatchMetrics(o.Registerer, o.Node)}
+	d := &Dispatcher{node: o.Node, policy: o.Policy, sender: o.Sender, outcomes: o.Outcomes, prefer: o.Prefer, metrics: newDispatchMetrics(o.Registerer, o.Policy.Streaks())}
+	d.monitor = o.Monitor
 	d.carrier = o.Carrier
 	d.turn = make(chan struct{}, 1)
 	d.paused.Policy = o.Policy

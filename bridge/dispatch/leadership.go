@@ -8,7 +8,6 @@ import (
 	"sync"
 	"time"
 
-	"smppbridge/bridge/internal/liveness"
 	"smppbridge/bridge/internal/pauseall"
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/provider"
@@ -45,7 +44,7 @@ type leadership struct {
 
 func newLeadership(d *Dispatcher) *leadership {
 	routes := newRouteStates(d.node, d.policy)
-	routes.monitor, _ = d.sender.(*liveness.Monitor)
+	routes.monitor = d.monitor
 	routes.carrier = d.carrier
 	return &leadership{
 		node: d.node, current: d.policy, sender: d.sender, metrics: d.metrics, paused: &d.paused, turn: d.turn,

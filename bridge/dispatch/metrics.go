@@ -11,7 +11,6 @@ import (
 	"smppbridge/bridge/internal/streak"
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/provider"
-	"smppbridge/bridge/state"
 	"smppbridge/configs"
 	"smppbridge/store"
 )
@@ -37,7 +36,8 @@ type dispatchMetrics struct {
 // label lookup for each API call.
 type segmentCounters struct{ segments, cost prometheus.Counter }
 
-func newDispatchMetrics(reg prometheus.Registerer, node *state.Node) *dispatchMetrics {
+func newDispatchMetrics(reg prometheus.Registerer, streaks *streak.Counts) *dispatchMetrics {
+	streaks.ExportTo(reg)
 	f := promauto.With(reg)
 	return &dispatchMetrics{
 		outcomes: f.NewCounterVec(prometheus.CounterOpts{
@@ -62,7 +62,7 @@ func newDispatchMetrics(reg prometheus.Registerer, node *state.Node) *dispatchMe
 		cost: f.NewCounterVec(prometheus.CounterOpts{
 			Name: "smppbridge_bridge_cost_total",
 			Help: "Cost of the accepted segments, at the price of their route or template class."}, []string{"account", "template"}),
-		streaks: streak.In(reg, node),
+		streaks: streaks,
 		byBatch: make(map[batchKey]segmentCounters),
 	}
 }

@@ -184,7 +184,7 @@ func leadWith(r *rig, p *modelProvider) (stop func()) {
 		r.t.Error(err)
 	}
 	dispatcher := NewDispatcher(Options{
-		Node: r.node, Policy: r.current, Sender: monitor, Outcomes: outcomes,
+		Node: r.node, Policy: r.current, Sender: monitor, Monitor: monitor, Outcomes: outcomes,
 		Carrier: func(phone, _ string) string { return phone[:3] },
 	})
 	for _, lead := range []func(context.Context) error{dispatcher.Lead, outcomes.Lead} {

@@ -175,7 +175,7 @@ func (r *partsRig) lead() {
 		*outcome.Outcomes
 		provider.Inbox
 	}{Outcomes: outcomes})
-	dispatcher := NewDispatcher(Options{Node: r.node, Policy: r.current, Sender: monitor, Outcomes: outcomes})
+	dispatcher := NewDispatcher(Options{Node: r.node, Policy: r.current, Sender: monitor, Monitor: monitor, Outcomes: outcomes})
 	r.stop = r.runLeader(outcomes, client.Run, dispatcher.Lead)
 	pass(time.Second)
 }

@@ -78,14 +78,19 @@ type unusablePolicy struct {
 // NewCurrent makes a Current without a policy. Call [Current.Reload] and [Current.LoadPauses]
 // before it is used.
 func NewCurrent(node *state.Node, hooks Hooks, reg prometheus.Registerer) *Current {
-	metrics := newPolicyMetrics(reg, []string{PauseAccount, PauseTemplate}, []string{byMessage, ChosenByOperator})
-	c := &Current{node: node, hooks: hooks, metrics: metrics, streaks: streak.In(reg, node), Changed: make(chan struct{}, 1)}
+	streaks := streak.New(node)
+	streaks.ExportTo(reg)
+	metrics := newPolicyMetrics(reg, streaks, []string{PauseAccount, PauseTemplate}, []string{byMessage, ChosenByOperator})
+	c := &Current{node: node, hooks: hooks, metrics: metrics, streaks: streaks, Changed: make(chan struct{}, 1)}
 	c.Budgets = billing.NewBudgets(node, reg)
 	if reg != nil {
 		reg.MustRegister(newTONGauge(c), newCapGauge(c))
 	}
 	return c
 }
+
+// Streaks returns the node's counts of recent failures. It is meant for the bridge's own packages.
+func (c *Current) Streaks() *streak.Counts { return c.streaks }
 
 // Load returns the policy in force on this node. Its Version is 0 until the first policy is
 // loaded.

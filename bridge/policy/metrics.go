@@ -7,8 +7,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promauto"
 	"golang.org/x/sync/singleflight"
 
-	"smppbridge/bridge/internal/kept"
-	"smppbridge/bridge/internal/unroutable"
+	"smppbridge/bridge/internal/streak"
 	"smppbridge/bridge/template"
 	"smppbridge/store"
 )
@@ -24,11 +23,11 @@ type policyMetrics struct {
 	notKept    *prometheus.CounterVec
 }
 
-func newPolicyMetrics(reg prometheus.Registerer, pauseKinds, choosers []string) *policyMetrics {
+func newPolicyMetrics(reg prometheus.Registerer, streaks *streak.Counts, pauseKinds, choosers []string) *policyMetrics {
 	f := promauto.With(reg)
 	m := &policyMetrics{
-		unroutable: unroutable.Counter(reg),
-		notKept:    kept.RefusedCounter(reg),
+		unroutable: streaks.UnroutableTotal,
+		notKept:    streaks.RefusedTextsTotal,
 		unmatched: f.NewCounterVec(prometheus.CounterOpts{
 			Name: "smppbridge_bridge_unmatched_total",
 			Help: "Texts refused because no template matches, by reason. Includes joined long messages and kept texts."}, []string{"account", "reason"}),

@@ -31,9 +31,9 @@ const reasonHandshake = "tls_handshake"
 
 var errHandshake = errors.New("the TLS handshake failed, perhaps because the client distrusts the node's certificate")
 
-// countHandshake counts a failed TLS handshake as a refused login of each unbound account that has
+// FailedHandshake counts a failed TLS handshake as a refused login of each unbound account that has
 // logged in from its address. It tries no password, so it feeds no lockout.
-func (r *Registry) countHandshake(operation string, from netip.AddrPort) {
+func (r *Registry) FailedHandshake(operation string, from netip.AddrPort) {
 	network, now := policy.NewHTTPPeer(from.Addr(), false).Network(), r.node.Now()
 	for _, account := range r.accountsAt(network) {
 		if len(r.node.Store.Binds(account)) > 0 {
@@ -79,7 +79,8 @@ func (r *Registry) countRefusedLogin(acct *policy.Account, peer *policy.Peer, er
 	}
 }
 
-func (r *Registry) countUnchecked(account string, from netip.Addr) {
+// RefusedUnchecked counts a login that was refused before any check of its account.
+func (r *Registry) RefusedUnchecked(account string, from netip.Addr) {
 	if r.policy.Load().Accounts[account] != nil {
 		r.countRefusal(account, policy.NewHTTPPeer(from, false).Network(), true, r.node.Now())
 	}

@@ -142,7 +142,7 @@ func TestThirdBarredBatchCountsOnlyFromTheClientsAddress(t *testing.T) {
 			for i, want := range []float64{10, 10, c.third} {
 				pass(time.Hour)
 				for range 10 {
-					r.countUnchecked("near", netip.MustParseAddr(c.from))
+					r.RefusedUnchecked("near", netip.MustParseAddr(c.from))
 				}
 				if got := r.recentFailures("login"); got != want {
 					t.Errorf("%s: batch %d counts as %v logins, want %v", c.name, i+1, got, want)
@@ -182,7 +182,7 @@ func TestFailedHandshakesCountAsRefusedLogins(t *testing.T) {
 			c.before(r)
 			pass(time.Second)
 			for range 30 {
-				r.countHandshake(refusal.OpBind, netip.MustParseAddrPort(c.from+":1"))
+				r.FailedHandshake(refusal.OpBind, netip.MustParseAddrPort(c.from+":1"))
 			}
 			c.after(r)
 			pass(time.Second)

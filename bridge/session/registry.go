@@ -106,11 +106,10 @@ func NewRegistry(node *state.Node, current *policy.Current, options smpp.Options
 		lockout:   newLockout(node.Now),
 		refusals:  newRefusalLog(node.Log, node.Now),
 
-		streaks:   streak.In(reg, node),
+		streaks:   current.Streaks(),
 		addresses: &loginAddresses{node: node, policy: current},
 	}
-	r.streaks.RefusedUnchecked = r.countUnchecked
-	r.streaks.FailedHandshake = r.countHandshake
+	r.streaks.ExportTo(reg)
 	r.metrics = newMetrics(reg, r.lockout)
 	if reg != nil {
 		reg.MustRegister(oldPasswordSessions{r})

@@ -1,8 +1,6 @@
 package main
 
 import (
-	"encoding/hex"
-	"encoding/json"
 	"errors"
 	"io/fs"
 	"os"
@@ -16,13 +14,11 @@ import (
 	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/configs/textfile"
 	"smppbridge/store"
+	"smppbridge/store/journal"
 )
 
-// Package journal defines these names in its directory.
-const (
-	progressName = "progress.json"
-	stagedName   = "staged" // a backup that the node restores, and then deletes
-)
+// stagedName is the folder in which package journal finds a backup that it restores, and then deletes.
+const stagedName = "staged"
 
 // journalAdvice ends each warning about a journal that is not restored.
 const journalAdvice = `see "Restore the journal" in the manual's recovery.md`
@@ -67,15 +63,11 @@ func (r *recoverer) planJournal(lineage store.Lineage) (foreign bool, err error)
 
 // lacksLineage reports whether dir has a journal that has imported nothing from that Raft log.
 func lacksLineage(dir string, lineage store.Lineage) (bool, error) {
-	raw, err := os.ReadFile(filepath.Join(dir, progressName))
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+	imported, err := journal.HasImported(dir, lineage)
+	if err != nil {
 		return false, err
 	}
-	var progress struct {
-		Lineages map[string]uint64 `json:"lineages"`
-	}
-	_ = json.Unmarshal(raw, &progress) // A missing or damaged file names no lineage.
-	return exists(dir) && progress.Lineages[hex.EncodeToString(lineage[:])] == 0, nil
+	return exists(dir) && !imported, nil
 }
 
 // checkRoomForJournal returns an error unless the staged days and their restored copies fit on the

@@ -77,7 +77,7 @@ type backupInventory struct {
 // Update copies the days that changed since the last backup, and checks the other files. If
 // copying a day fails, its old backup file is kept, and the other days are still copied.
 func (b *Backup) Update(now Inventory) error {
-	if _, err := os.Stat(filepath.Join(b.Dir, "progress.json")); err == nil {
+	if _, err := os.Stat(filepath.Join(b.Dir, progressName)); err == nil {
 		return fmt.Errorf("%s is a node's journal: choose another directory", b.Dir)
 	}
 	if err := os.MkdirAll(b.Dir, 0o700); err != nil {

@@ -28,6 +28,20 @@ func lineageKey(l store.Lineage) string { return hex.EncodeToString(l[:]) }
 // entries.
 func (j *Journal) Position() Position { return j.progress.get().Last }
 
+const progressName = "progress.json"
+
+// HasImported reports whether the journal in dir has imported entries of the given Raft log. It
+// changes nothing in dir.
+func HasImported(dir string, lineage store.Lineage) (bool, error) {
+	raw, err := os.ReadFile(filepath.Join(dir, progressName))
+	if err != nil && !errors.Is(err, os.ErrNotExist) {
+		return false, err
+	}
+	var r progressRecord
+	_ = json.Unmarshal(raw, &r) // A missing or damaged file names no lineage.
+	return r.Lineages[lineageKey(lineage)] != 0, nil
+}
+
 // A progressRecord is the content of progress.json. It records how much of the Raft log the
 // journal has imported. It also lists the gaps, which are periods with missing data. Gaps are
 // stored here because a day with a gap often has no database file.
@@ -90,7 +104,7 @@ type progress struct {
 }
 
 func loadProgress(cfg Config) (*progress, error) {
-	p := &progress{path: filepath.Join(cfg.Dir, "progress.json")}
+	p := &progress{path: filepath.Join(cfg.Dir, progressName)}
 	raw, err := os.ReadFile(p.path)
 	if err != nil && !errors.Is(err, os.ErrNotExist) {
 		return nil, err

@@ -14,7 +14,6 @@ import (
 	"smppbridge/bridge/accountkey"
 	"smppbridge/bridge/httpapi"
 	"smppbridge/bridge/internal/earlyrefusal"
-	"smppbridge/bridge/internal/streak"
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/refusal"
 	"smppbridge/bridge/session"
@@ -46,7 +45,6 @@ const wrongCredentials = "the account, password or signature is wrong"
 type Guard struct {
 	node     *state.Node
 	sessions *session.Registry
-	streaks  *streak.Counts
 	proxies  Proxies
 	insecure bool
 	sites    http.CrossOriginProtection
@@ -60,7 +58,6 @@ type Guard struct {
 // NewGuard returns a Guard with the node's settings. reg may be nil.
 func NewGuard(node *state.Node, sessions *session.Registry, cfg configs.API, reg prometheus.Registerer) *Guard {
 	g := &Guard{node: node, sessions: sessions, proxies: cfg.Proxy.Networks(), insecure: cfg.Insecure, open: make(map[string]int)}
-	g.streaks = streak.In(reg, node)
 	g.refused = promauto.With(reg).NewCounterVec(prometheus.CounterOpts{
 		Name: "smppbridge_api_access_refused_total", Help: "Requests to the HTTP API that failed an access check, by reason."}, []string{"reason"})
 	for _, reason := range slices.Concat(policy.RefusalReasons, []string{policy.RefusalReason(policy.RefusedSignature), reasonPlain, reasonCrossSite, reasonAnonymous, reasonWindow}) {
@@ -87,7 +84,7 @@ func (g *Guard) Authenticate(r *http.Request, body []byte) (httpapi.Caller, erro
 	switch {
 	case client.Exposed && !g.insecure:
 		g.warnPlain(client)
-		g.streaks.RefusedUnchecked(account, client.Addr.Addr())
+		g.sessions.RefusedUnchecked(account, client.Addr.Addr())
 		record(reasonPlain, plainHTTP)
 		return g.refuse(reasonPlain, smpp.StatusBindFail, plainHTTP)
 	case g.crossSite(r):

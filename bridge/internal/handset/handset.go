@@ -36,7 +36,7 @@ func (t *Times) UsePolicy(p *configs.Policy) {
 	}
 }
 
-// ObserveHandset counts one delivery. The store's handsetObserver describes the calls.
+// ObserveHandset counts one delivery. store.ResultObserver describes the calls.
 func (t *Times) ObserveHandset(class, route string, ms int64) {
 	if route == configs.RouteDryRun {
 		return

@@ -65,3 +65,9 @@ func HasCode(text string, nearest configs.Template, rules configs.Class) bool {
 	_, _, givesCode := template.FindCode(text) // Its template would be one for codes.
 	return givesCode
 }
+
+// IsOffer reports whether err is an [Offer].
+func IsOffer(err error) bool {
+	_, ok := err.(*Offer)
+	return ok
+}

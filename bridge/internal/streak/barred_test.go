@@ -24,7 +24,7 @@ func TestBarredBatchesAlarmTwice(t *testing.T) {
 		{"at the client's address", 10, alarmWait, time.Hour, true, true},
 		{"outages of the client", 10, alarmWait, 2 * time.Hour, true, false},
 	} {
-		c, at := In(nil, nil), time.Unix(1e9, 0)
+		c, at := New(nil), time.Unix(1e9, 0)
 		for range maxBarred { // Older addresses must make room.
 			c.Bystander("a", from, at.Add(-time.Second))
 			from = netip.PrefixFrom(from.Addr().Next(), 32)

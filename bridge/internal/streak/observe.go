@@ -4,7 +4,6 @@ import (
 	"hash/maphash"
 	"math/rand/v2"
 
-	"smppbridge/bridge/internal/handset"
 	"smppbridge/configs"
 	"smppbridge/store"
 )
@@ -55,17 +54,7 @@ func (c *Counts) UsePolicy(p *configs.Policy) {
 	c.policy.Store(facts)
 }
 
-// ObserveBeside makes the node's store pass its results to c, other and times. A store has room for
-// only one observer, and finds the methods of c and times in it.
-func (c *Counts) ObserveBeside(other store.PhoneObserver, times *handset.Times) {
-	store.ObservePhones(c.node.Store, struct {
-		*Counts
-		store.PhoneObserver
-		*handset.Times
-	}{c, other, times})
-}
-
-// ObservePast starts the counts of results anew. The store's fullObserver describes the parameters.
+// ObservePast starts the counts of results anew. store.ResultObserver describes the parameters.
 func (c *Counts) ObservePast(past []store.PhoneResult, missedUpTo, lastCall int64) {
 	c.missedUpTo, c.lastPastCall = missedUpTo, lastCall
 	c.templates.forget()
@@ -97,7 +86,7 @@ func (c *Counts) addPastResult(account string, r result) {
 	}
 }
 
-// ObserveEnd receives each final state. The store's fullObserver describes the parameters.
+// ObserveEnd receives each final state. store.ResultObserver describes the parameters.
 func (c *Counts) ObserveEnd(x store.PhoneResult, calledAt int64, template string, text []byte, answered bool) {
 	r := result{
 		fate: c.fateOf(x, answered), sentAt: calledAt, endedAt: x.At,

@@ -119,7 +119,7 @@ func BenchmarkResult(b *testing.B) {
 	}
 	for _, percent := range []int{0, 3, 100} {
 		b.Run(fmt.Sprint(percent, "% lost"), func(b *testing.B) {
-			c, start, text := In(nil, statetest.NewNode(b)), time.Now().UnixMilli(), []byte(`{"code":"123456"}`)
+			c, start, text := New(statetest.NewNode(b)), time.Now().UnixMilli(), []byte(`{"code":"123456"}`)
 			c.UsePolicy(testPolicy(false))
 			for i := 0; b.Loop(); i++ {
 				to, call := phones[i%len(phones):][:1], store.AttemptID(i+1)

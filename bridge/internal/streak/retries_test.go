@@ -62,7 +62,7 @@ func TestSmallNumbers(t *testing.T) {
 			return phones >= 5 || phones*min(tries, ownLossesPerPhone) >= 10
 		}},
 	}
-	counts := In(nil, statetest.NewNode(t))
+	counts := New(statetest.NewNode(t))
 	for _, class := range classes {
 		for phones := 1; phones <= 12; phones++ {
 			for repeats := range 6 {
@@ -93,7 +93,7 @@ func TestWhenALossIsARepeat(t *testing.T) {
 		s.wait(time.Second)
 		s.end(first, count, text, store.EndRejected, "111")
 	}
-	counts := In(nil, statetest.NewNode(t))
+	counts := New(statetest.NewNode(t))
 	for _, test := range []struct {
 		name    string
 		between func(*smallSite)

@@ -17,9 +17,7 @@
 package streak
 
 import (
-	"errors"
 	"hash/maphash"
-	"net/netip"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -74,11 +72,12 @@ const (
 
 // Counts holds the streaks of all accounts on one node.
 type Counts struct {
-	// RefusedUnchecked counts a login that was refused before any check of its account. Package session
-	// sets it before the first login.
-	RefusedUnchecked func(account string, from netip.Addr)
-	// FailedHandshake counts a failed TLS handshake. Package session sets it, too.
-	FailedHandshake func(operation string, from netip.AddrPort)
+	// UnroutableTotal counts accepted messages that lose their template or their routes. Package bridge
+	// counts them when they end. The stored result of a long text does not show whether it has ever
+	// matched a template, so package policy counts those when it matches them.
+	UnroutableTotal *prometheus.CounterVec
+	// RefusedTextsTotal counts the unmatched texts that packages policy and accept do not keep.
+	RefusedTextsTotal *prometheus.CounterVec
 
 	node      *state.Node
 	seed      maphash.Seed
@@ -107,16 +106,21 @@ type account struct {
 	results
 }
 
-// In returns the Counts of a node's registry, and registers them at the first call. The registry may
-// be nil. The constructors that need the Counts are released, so they cannot get a further parameter.
-func In(reg prometheus.Registerer, node *state.Node) *Counts {
+// New returns empty Counts. The packages of a node share those of its policy.Current.
+func New(node *state.Node) *Counts {
 	labelled := func(name, help string, labels ...string) *prometheus.Desc {
 		return prometheus.NewDesc("smppbridge_bridge_"+name, help, labels, nil)
 	}
 	desc := func(name, help string) *prometheus.Desc { return labelled(name, help, "account", "kind") }
 	c := &Counts{
-		RefusedUnchecked: func(string, netip.Addr) {},
-		FailedHandshake:  func(string, netip.AddrPort) {},
+		UnroutableTotal: prometheus.NewCounterVec(prometheus.CounterOpts{
+			Name: "smppbridge_bridge_unroutable_total",
+			Help: "Accepted messages that failed because the policy lacks their template or a route for them.",
+		}, []string{"template"}),
+		RefusedTextsTotal: prometheus.NewCounterVec(prometheus.CounterOpts{
+			Name: "smppbridge_bridge_refused_texts_total",
+			Help: "Like smppbridge_bridge_unmatched_total, without the texts that keep_unmatched has kept.",
+		}, []string{"account"}),
 
 		node: node, seed: maphash.MakeSeed(), routes: routes{failing: map[string]*failedCalls{}},
 		reports: reports{sample: map[int32]map[Hash]phoneEvents{}}, templates: templates{byCode: map[string]templateCalls{}},
@@ -147,13 +151,15 @@ func In(reg prometheus.Registerer, node *state.Node) *Counts {
 			"and its last delivered one if that was later. Absent after a day without either.", "template", "event"),
 	}
 	c.policy.Store(new(policyFacts))
-	if reg == nil {
-		return c
-	}
-	if earlier, ok := errors.AsType[prometheus.AlreadyRegisteredError](reg.Register(c)); ok {
-		return earlier.ExistingCollector.(*Counts)
-	}
 	return c
+}
+
+// ExportTo adds the counts to a registry, which may be nil. Each public constructor that uses the
+// counts calls it, because a program may give each of them a different registry.
+func (c *Counts) ExportTo(reg prometheus.Registerer) {
+	if reg != nil {
+		_ = reg.Register(c) // It fails if the registry has the counts already.
+	}
 }
 
 // lock returns an account, which the caller must unlock.
@@ -215,6 +221,8 @@ func (c *Counts) Retain(exists func(name string) bool) {
 
 // Describe implements prometheus.Collector.
 func (c *Counts) Describe(ch chan<- *prometheus.Desc) {
+	c.UnroutableTotal.Describe(ch)
+	c.RefusedTextsTotal.Describe(ch)
 	for _, d := range []*prometheus.Desc{
 		c.failures, c.lastFailure, c.lastSuccess, c.distinct, c.failedPhones, c.failedCalls,
 		c.unreported, c.calledPhones, c.timelyReports, c.templateEvents,
@@ -225,6 +233,8 @@ func (c *Counts) Describe(ch chan<- *prometheus.Desc) {
 
 // Collect implements prometheus.Collector.
 func (c *Counts) Collect(ch chan<- prometheus.Metric) {
+	c.UnroutableTotal.Collect(ch)
+	c.RefusedTextsTotal.Collect(ch)
 	for name := range c.accounts.Range {
 		for _, m := range c.metricsOf(name.(string)) {
 			ch <- m

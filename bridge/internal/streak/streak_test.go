@@ -125,7 +125,8 @@ func TestRoutes(t *testing.T) {
 func expect(t *testing.T, history, pattern, want string) {
 	synctest.Test(t, func(t *testing.T) {
 		reg := prometheus.NewPedanticRegistry()
-		c := In(reg, statetest.NewNode(t))
+		c := New(statetest.NewNode(t))
+		c.ExportTo(reg)
 		c.UsePolicy(testPolicy(false))
 		mark := time.Now().UnixMilli()
 		c.ObservePast(nil, mark-1000, mark-1000)
