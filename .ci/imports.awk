@@ -11,8 +11,8 @@ BEGIN {
 		"bridge/template bridge/tencent bridge/tencent/tencentsim bridge/tracing bridge/unmatched " \
 		"bridge/upstream bridge/webhook cluster cluster/clustertest cluster/gather cluster/mesh " \
 		"cluster/raftlog configs configs/certs configs/credfile configs/textfile smpp smpp/smpptest " \
-		"smpp/smpptrace store store/journal store/journal/forget store/journal/refused store/journal/shares " \
-		"systemd " \
+		"smpp/smpptrace store store/errcode store/journal store/journal/forget store/journal/refused " \
+		"store/journal/shares systemd " \
 		""
 }
 

@@ -9,6 +9,7 @@ import (
 	"smppbridge/bridge/secondway"
 	"smppbridge/smpp"
 	"smppbridge/store"
+	"smppbridge/store/errcode"
 )
 
 // Limits for cancelling messages.
@@ -19,9 +20,6 @@ const (
 	cancelReadSize  = 512  // waiting messages per read transaction
 	cancelBatchSize = 1024 // messages per store command
 )
-
-// errCodeDeleted is the value of the "err" field in the receipts of cancelled messages.
-const errCodeDeleted = "000"
 
 // cancelSM handles a cancel_sm (SMPP 3.4, 4.9). The request selects messages by message_id, or
 // by source and destination address. cancelSM reads the messages and then commits their
@@ -185,7 +183,7 @@ func (o *operations) commitCancel(ctx context.Context, items []store.CloseItem) 
 // cancelItem returns an entry for a store.Close command. The entry cancels message n if the
 // message still has the given revision.
 func cancelItem(n store.Number, revision uint32) store.CloseItem {
-	return store.CloseItem{Number: n, Revision: revision, Ending: store.EndDeleted, Err: errCodeDeleted}
+	return store.CloseItem{Number: n, Revision: revision, Ending: store.EndDeleted, Err: errcode.None}
 }
 
 // cancelItems returns the store.Close entries that cancel the given messages. The result "late"

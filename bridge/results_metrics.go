@@ -12,11 +12,8 @@ import (
 	"smppbridge/bridge/internal/streak"
 	"smppbridge/bridge/policy"
 	"smppbridge/store"
+	"smppbridge/store/errcode"
 )
-
-// errCodeTemplate is the "err" of a template that the provider refuses. The bridge also uses it if
-// the policy lacks a message's account, template or route.
-const errCodeTemplate = "031"
 
 // resultMetrics counts messages by final state. A series that combines an error code with an account
 // or a template is created on first use, because there are many combinations.
@@ -26,6 +23,7 @@ type resultMetrics struct {
 	byAccount, byTemplate *prometheus.CounterVec
 	unroutable, kept      *prometheus.CounterVec
 	states, failures      *prometheus.CounterVec // start at 0, also on a follower
+	ownErrs               []string
 }
 
 func newResultMetrics(current *policy.Current, streaks *streak.Counts, reg prometheus.Registerer) *resultMetrics {
@@ -37,6 +35,7 @@ func newResultMetrics(current *policy.Current, streaks *streak.Counts, reg prome
 	m := &resultMetrics{
 		policy:     current,
 		streaks:    streaks,
+		ownErrs:    errcode.All(),
 		byAccount:  counter("smppbridge_bridge_results_total", "account"),
 		byTemplate: counter("smppbridge_bridge_template_results_total", "template"),
 		unroutable: streaks.UnroutableTotal,
@@ -52,10 +51,10 @@ func newResultMetrics(current *policy.Current, streaks *streak.Counts, reg prome
 		failures: promauto.With(reg).NewCounterVec(prometheus.CounterOpts{
 			Name: "smppbridge_bridge_failures_total",
 			Help: "Failed and unknown results while this node was the leader, by the err of the receipt. " +
-				"An err that the manual does not list counts as other. It starts at 0.",
+				"An err that the manual does not list, or an upstream SMSC's own, counts as other. It starts at 0.",
 		}, []string{"error"}),
 	}
-	for _, err := range series.Errs {
+	for _, err := range m.ownErrs {
 		m.failures.WithLabelValues(err)
 	}
 	m.failures.WithLabelValues("other")
@@ -80,16 +79,18 @@ func (m *resultMetrics) startStates(account string) {
 
 // count adds messages to the counters. Two labels come from outside: f.Template from an ESME,
 // and f.Err from an upstream SMSC. Unexpected values are replaced with "other", to limit the
-// number of series.
+// number of series. The same goes for an SMSC's err that an alert would take for ours.
 func (m *resultMetrics) count(f store.FinalCount) {
-	if len(f.Err) > 3 || strings.Trim(f.Err, "0123456789") != "" {
+	isUnexpected := len(f.Err) > 3 || strings.Trim(f.Err, "0123456789") != ""
+	looksLikeOurs := errcode.Cause(f.Err, f.Code) == errcode.Foreign && slices.Contains(m.ownErrs, f.Err)
+	if isUnexpected || looksLikeOurs {
 		f.Err = "other"
 	}
 	state := resultState(f.Ending)
 	m.startStates(f.Account)
 	m.states.WithLabelValues(f.Account, state).Add(float64(f.Count))
 	if state == "failed" || state == "unknown" {
-		m.failures.WithLabelValues(knownErr(f.Err)).Add(float64(f.Count))
+		m.failures.WithLabelValues(m.knownErr(f.Err)).Add(float64(f.Count))
 	}
 	m.byAccount.WithLabelValues(f.Account, state, f.Err).Add(float64(f.Count))
 	if f.Joined && f.Ending == store.EndDelivered {
@@ -97,7 +98,7 @@ func (m *resultMetrics) count(f store.FinalCount) {
 	}
 	p := m.policy.Load()
 	// A template's err 031 raises an alert that blames the provider.
-	if ownRefusal := f.Ending == store.EndRejected && !f.Answered; ownRefusal && f.Err == errCodeTemplate {
+	if ownRefusal := f.Ending == store.EndRejected && !f.Answered; ownRefusal && f.Err == errcode.Template {
 		accountRemoved := p != nil && p.Accounts[f.Account] == nil
 		if !accountRemoved && !f.Joined && f.Template != "" {
 			m.unroutable.WithLabelValues(f.Template).Add(float64(f.Count)) // The policy had it at the submit.
@@ -118,9 +119,9 @@ func (m *resultMetrics) count(f store.FinalCount) {
 }
 
 // knownErr returns a label whose series has started at 0.
-func knownErr(err string) string {
-	err = cmp.Or(err, "000") // as in the receipt
-	if !slices.Contains(series.Errs, err) {
+func (m *resultMetrics) knownErr(err string) string {
+	err = cmp.Or(err, errcode.None) // as in the receipt
+	if !slices.Contains(m.ownErrs, err) {
 		return "other"
 	}
 	return err

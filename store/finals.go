@@ -10,8 +10,9 @@ type FinalCount struct {
 	Ending   Ending
 	Err      string
 	Count    int
-	Answered bool // the result comes with a code of the provider
-	Joined   bool // the messages came in parts
+	Answered bool   // the result comes with a code of the provider
+	Joined   bool   // the messages came in parts
+	Code     string // the provider's code; see errcode.Cause
 }
 
 // finalsObserver holds the arguments of ObserveFinals.
@@ -52,13 +53,14 @@ func (t *txn) countFinal(raw []byte, last AttemptID, e *end) {
 	// Consecutive messages usually have the same result, so try to reuse the last FinalCount.
 	if n := len(t.finals); n > 0 {
 		f := &t.finals[n-1]
-		sameResult := f.Ending == e.ending && f.Err == e.err && f.Answered == answered
+		sameResult := f.Ending == e.ending && f.Err == e.err && f.Code == e.code
 		if f.Account == string(v.account) && f.Template == string(template) && f.Joined == joined && sameResult {
 			f.Count++
 			return
 		}
 	}
 	t.finals = append(t.finals, FinalCount{
-		Account: string(v.account), Template: string(template), Ending: e.ending, Err: e.err, Count: 1, Answered: answered, Joined: joined,
+		Account: string(v.account), Template: string(template), Ending: e.ending, Err: e.err, Code: e.code,
+		Count: 1, Answered: answered, Joined: joined,
 	})
 }

@@ -7,6 +7,8 @@ import (
 	"encoding/binary"
 	"slices"
 	"strconv"
+
+	"smppbridge/store/errcode"
 )
 
 // This file applies an account's dedupe window to long messages.
@@ -223,7 +225,7 @@ func (t *txn) follow(set partSet, original Number) {
 	second, _ := t.status(first.Partner)
 	switch {
 	case !stored: // A failure would have ended the dedupe window.
-		t.endTogether(parts, end{ending: EndUnknown, err: errPurged})
+		t.endTogether(parts, end{ending: EndUnknown, err: errcode.Uncertain})
 	case first.Partner == 0 && first.State == StateFinal, first.Decisive, second.Decisive:
 		result, code := finalResult(t, original, first)
 		t.endTogether(parts, end{ending: result.Ending, err: result.Err, code: code, doneAt: result.DoneAt})
@@ -231,9 +233,6 @@ func (t *txn) follow(set partSet, original Number) {
 		t.put(bktParts, followerKey(original, parts[0]), set)
 	}
 }
-
-// errPurged is the receipt's err for a repeat whose original is no longer stored.
-const errPurged = "099"
 
 // endFollowers ends the repeats of a joined message.
 func (t *txn) endFollowers(original Number, e end) {

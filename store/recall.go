@@ -80,10 +80,18 @@ func (p *pastCalls) add(call *attemptRecord, r *messageReader) bool {
 		if !isResult || s.Attempt != call.id {
 			continue
 		}
-		d := decoder{b: r.messages.get(k)}
+		raw := r.messages.get(k)
+		var failed Message // Decoding the delivered messages too would slow down the start.
+		if s.Ending != EndDelivered {
+			failed, err = decodeMessage(raw)
+			if err != nil {
+				return false
+			}
+		}
+		d := decoder{b: raw}
 		p.results = append(p.results, PhoneResult{
 			Account: string(d.view().account), Phone: m.phone, Route: call.route,
-			Ending: s.Ending, Err: s.Err, AcceptedAt: s.AcceptedAt, At: call.begun,
+			Ending: s.Ending, Err: s.Err, Code: failed.Code, AcceptedAt: s.AcceptedAt, At: call.begun,
 		})
 	}
 	return true

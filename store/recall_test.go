@@ -75,3 +75,13 @@ func TestPastEndsWhereResultsAreMissing(t *testing.T) {
 	purge()
 	want("with a purged message", 9, last)
 }
+
+func TestPastFailureHasItsCode(t *testing.T) {
+	h, o := newest(t), new(pastObserver)
+	n := h.accept(Message{Account: "shop", Phone: "13900000000"})[0]
+	h.report(DeliveryReport{Number: n, Attempt: h.begin(n).ID, Ending: EndUndeliverable, Err: "101", Code: "UNDELIV:101"})
+	ObserveResults(h.Store, ResultObserver{Past: o.ObservePast})
+	if len(o.results) != 1 || o.results[0].Code != "UNDELIV:101" {
+		t.Errorf("past = %+v, want one result with its code", o.results)
+	}
+}

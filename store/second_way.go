@@ -1,5 +1,7 @@
 package store
 
+import "smppbridge/store/errcode"
+
 // SecondWayVersion is the minimum cluster version for the SecondWay command.
 const SecondWayVersion = 4
 
@@ -146,7 +148,7 @@ func settlePair(t *txn, n, partner Number) {
 	cancelled := first.Ending == EndDeleted && !first.Booked
 	for _, sms := range []*pairedSMS{first, second} {
 		if sms.Action.Sends() && (first.Decisive || second.Decisive || cancelled || sms == second && first.NoSecond) {
-			t.final(sms.number, &sms.Status, end{ending: EndDeleted, err: "000", code: CodeNotNeeded})
+			t.final(sms.number, &sms.Status, end{ending: EndDeleted, err: errcode.None, code: CodeNotNeeded})
 		}
 	}
 }

@@ -39,7 +39,8 @@ type PhoneResult struct {
 	Route          string // route of the last attempt
 	Ending         Ending
 	Err            string
-	AcceptedAt, At int64 // Unix ms
+	AcceptedAt, At int64  // Unix ms
+	Code           string // the provider's code for a failure; see errcode.Cause
 }
 
 // A PhoneObserver receives the final states of messages. It is called on every node while
@@ -107,7 +108,7 @@ func (t *txn) observePhone(raw, account []byte, was *Status, e *end) {
 	d.skipToPhone()
 	x := PhoneResult{
 		Account: string(account), Phone: string(d.octets(maxString)), Route: call.route,
-		Ending: e.ending, Err: e.err, AcceptedAt: was.AcceptedAt, At: t.at,
+		Ending: e.ending, Err: e.err, Code: e.code, AcceptedAt: was.AcceptedAt, At: t.at,
 	}
 	if wanted {
 		t.phoneObserver.Observe(x)

@@ -1,10 +1,9 @@
 package store
 
+import "smppbridge/store/errcode"
+
 // unmatchedVersion is the cluster version from which Accept ends the texts without a template.
 const unmatchedVersion = 9
-
-// errNoTemplate is the receipt's err for such a text.
-const errNoTemplate = "031"
 
 // isUnmatched reports whether a whole message is accepted only so that its text is kept. It has
 // neither a template nor parameters.
@@ -27,6 +26,6 @@ func (t *txn) isUnmatched(raw []byte, v *messageView) bool {
 func (t *txn) endUnmatched(numbers []Number) {
 	for _, n := range numbers {
 		was, _ := t.status(n)
-		t.final(n, &was, end{ending: EndRejected, err: errNoTemplate})
+		t.final(n, &was, end{ending: EndRejected, err: errcode.Template})
 	}
 }

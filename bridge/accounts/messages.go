@@ -23,7 +23,7 @@ func (r *Reporter) countMessages(ctx context.Context, account string, since time
 	m := &Messages{Accepted: t.Accepted, Delivered: t.Delivered, Failed: t.Failed, Unknown: t.Unknown, Incomplete: len(counts.Missing) > 0}
 	for _, g := range counts.Groups {
 		if g.Failed > 0 {
-			m.Failures = append(m.Failures, Failure{Err: g.Key["err"], Reason: g.Key["reason"], Count: g.Failed})
+			m.Failures = append(m.Failures, Failure{Err: g.Key["err"], Reason: g.Key["reason"], Count: g.Failed, ForeignErrs: min(g.ForeignErrs, g.Failed)})
 		}
 	}
 	slices.SortStableFunc(m.Failures, func(a, b Failure) int { return cmp.Compare(b.Count, a.Count) })

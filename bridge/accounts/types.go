@@ -121,4 +121,6 @@ type Failure struct {
 	Err    string `json:"err"` // the receipt's "err" field
 	Reason string `json:"reason"`
 	Count  int64  `json:"count"`
+	// ForeignErrs counts those whose err is an upstream SMSC's own.
+	ForeignErrs int64 `json:"foreign_errs,omitempty"`
 }

@@ -15,6 +15,7 @@ import (
 	"smppbridge/bridge/refusal"
 	"smppbridge/configs"
 	"smppbridge/store"
+	"smppbridge/store/errcode"
 )
 
 // A message is not resent if its ref (the client's idempotency key) expires within refMargin.
@@ -60,7 +61,7 @@ func (r *request) failedCandidate(p *policy.Policy, e *finalMessage) (c *candida
 	if keptlist.IsDiscarded(r.Node.Store, e.number) {
 		return nil, skipDiscarded
 	}
-	if reason = cmp.Or(e.whyNotResend(p, r.options.Copies, r.Node.Now()), r.badNumber(p, &e.status)); reason != "" {
+	if reason = cmp.Or(e.whyNotResend(p, r.options.Copies, r.Node.Now()), r.badNumber(p, e)); reason != "" {
 		return nil, reason
 	}
 	c = r.newCandidate(p, e)
@@ -102,21 +103,22 @@ func (e *finalMessage) hasOldRef(now time.Time) bool {
 }
 
 // badNumber returns the reason to skip a message that failed because of its number, or "".
-func (r *request) badNumber(p *policy.Policy, s *store.Status) string {
-	if r.options.BadNumbers || s.Err == kept.Err || !hasFailed(s.Ending) {
+func (r *request) badNumber(p *policy.Policy, e *finalMessage) string {
+	s := &e.status
+	cause := errcode.Cause(s.Err, e.message.Code)
+	// An opt-out without a call is in the bridge's own list, which the policy checks.
+	isBlocked := errcode.Has(cause, errcode.IsBlocklist) && s.Attempt != 0
+	isBad := isBlocked || cause == errcode.NoSuchNumber
+	if r.options.BadNumbers || !isBad || !hasFailed(s.Ending) {
 		return ""
 	}
 	if a, err := r.Node.Store.Attempt(s.Attempt); err == nil && p.Routes[a.Route] != nil && p.Routes[a.Route].Kind == configs.KindSMPP {
-		return "" // each message centre defines its own err values
+		return "" // An older release may have stored the SMSC's err without a code.
 	}
-	// The err 107 without a call is an opt-out in the bridge's own list, which the policy checks.
-	switch {
-	case s.Err == "043", s.Err == "106", s.Err == "107" && s.Attempt != 0:
+	if isBlocked {
 		return skipBlocklisted
-	case s.Err == "102":
-		return skipNoSuchNumber
 	}
-	return ""
+	return skipNoSuchNumber
 }
 
 // mayBeCode reports whether the class or the words of a message suggest a one-time code, which is

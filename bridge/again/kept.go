@@ -14,6 +14,7 @@ import (
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/template"
 	"smppbridge/store"
+	"smppbridge/store/errcode"
 )
 
 // Package keptlist tells whether a text that keep_unmatched has kept still waits. Such a text was never
@@ -49,6 +50,7 @@ type KeptText struct {
 	// These fields are set while the text waits.
 	Template, Variable string // the template that takes it, or that refuses the value of this variable
 	Err                string // of Last, if that is a copy or a repeat
+	ForeignErr         bool   // Err is an upstream SMSC's own
 	Cost               billing.Amount
 }
 
@@ -92,7 +94,8 @@ func (r *request) describe(p *policy.Policy, t *keptlist.Text) (KeptText, error)
 		return k, err
 	}
 	if !keptlist.MayBeKept(&last.message, &last.status) {
-		k.Err = cmp.Or(last.status.Err, policy.ErrCodeExpired)
+		k.Err = cmp.Or(last.status.Err, errcode.Expired)
+		k.ForeignErr = errcode.Cause(last.status.Err, last.message.Code) == errcode.Foreign
 	}
 	c, reason := r.copyOfKept(p, e, last, t)
 	k.State, k.Reason, k.Template, k.Cost = canBeSent, reason, c.copy.TemplateCode, c.cost
@@ -200,7 +203,7 @@ func (r *request) copyOfKept(p *policy.Policy, e, last *finalMessage, t *keptlis
 			return c, skipTooLate
 		}
 	}
-	switch reason = cmp.Or(r.check(p, c), r.badNumber(p, &last.status)); {
+	switch reason = cmp.Or(r.check(p, c), r.badNumber(p, last)); {
 	case reason != "":
 	case e.status.Refused:
 		reason = skipRefused

@@ -13,6 +13,7 @@ import (
 	"smppbridge/bridge/aliyun/sdkcodec"
 	"smppbridge/bridge/provider"
 	"smppbridge/store"
+	"smppbridge/store/errcode"
 )
 
 // beijing is the time zone of all timestamps in Alibaba Cloud's SMS API.
@@ -220,12 +221,12 @@ func foundFrom(detail *sendDetail) provider.Found {
 	code := tea.StringValue(detail.ErrCode)
 	switch tea.Int64Value(detail.SendStatus) {
 	case sendStatusDelivered:
-		found.Final, found.Ending, found.Err = true, store.EndDelivered, deliveredErr
+		found.Final, found.Ending, found.Err = true, store.EndDelivered, errcode.None
 	case sendStatusFailed:
 		found.Final = true
 		found.Ending, found.Err = meaning(code, outcomeFailed)
 		if found.Ending == 0 {
-			found.Ending, found.Err = store.EndUnknown, pendingErr
+			found.Ending, found.Err = store.EndUnknown, errcode.NoReport
 		}
 	case sendStatusWaiting:
 	}

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"smppbridge/store"
+	"smppbridge/store/errcode"
 )
 
 // A Table says how the bridge handles each result code of Alibaba Cloud's SMS API. It combines
@@ -27,11 +28,11 @@ var builtin = mustCompile(rows, families)
 
 // These rows apply to result codes that are not in the table.
 var (
-	unknownBusiness = row{codeOther, classPermanent, store.EndRejected, "199", csFail}
-	unknownGateway  = row{codeOther, classRetry, store.EndRejected, "199", csSysErr}
-	unknownServer   = row{codeServerError, classUncertain, store.EndUndeliverable, "021", csSysErr}
-	tooManyRequests = row{codeOther, classThrottle, store.EndRejected, "096", csThrottle}
-	requestTimeout  = row{codeOther, classUncertain, store.EndUnknown, "099", csSysErr}
+	unknownBusiness = row{codeOther, classPermanent, store.EndRejected, errcode.Other, csFail}
+	unknownGateway  = row{codeOther, classRetry, store.EndRejected, errcode.Other, csSysErr}
+	unknownServer   = row{codeServerError, classUncertain, store.EndUndeliverable, errcode.ProviderInternal, csSysErr}
+	tooManyRequests = row{codeOther, classThrottle, store.EndRejected, errcode.Throttled, csThrottle}
+	requestTimeout  = row{codeOther, classUncertain, store.EndUnknown, errcode.Uncertain, csSysErr}
 )
 
 // compile builds a Table. It fails if a result code has two rows.

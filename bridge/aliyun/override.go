@@ -8,8 +8,8 @@ import (
 	"slices"
 	"strings"
 
-	"smppbridge/bridge/internal/fault"
 	"smppbridge/store"
+	"smppbridge/store/errcode"
 )
 
 // classNames holds the name of each class of API result codes. These names appear in the policy
@@ -83,7 +83,7 @@ func stayingCodes(over map[string]Outcome) map[string]bool {
 	staying := make(map[string]bool, len(over))
 	for code, o := range over {
 		r := builtin.lookup(code, 0)
-		concernsMessage := r.class == classPhone || r.class == classPermanent && !fault.MayConcernRoute(r.err)
+		concernsMessage := r.class == classPhone || r.class == classPermanent && !errcode.Has(r.err, errcode.MayConcernRoute)
 		staying[code] = concernsMessage || o.Class == classNames[classPermanent]
 	}
 	return staying

@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"smppbridge/store"
+	"smppbridge/store/errcode"
 )
 
 // A reportOutcome is the value of the "success" field in a delivery report.
@@ -21,14 +22,6 @@ const (
 	endAccepted store.Ending = 6
 )
 
-// Generic values for the err field of a receipt.
-const (
-	deliveredErr = "000"
-	pendingErr   = "118"
-	carrierErr   = "119" // used for all carrier-specific error codes
-	unknownErr   = "199"
-)
-
 // receiptFields holds the final state and the "err" field of an SMPP receipt.
 type receiptFields struct {
 	ending store.Ending // 0 if the state is not final
@@ -37,35 +30,35 @@ type receiptFields struct {
 
 // reportCodes maps the err_code of a delivery report to the fields of the SMPP receipt.
 var reportCodes = map[string]receiptFields{
-	"MOBILE_NOT_ON_SERVICE":   {store.EndUndeliverable, "101"},
-	"INVALID_NUMBER":          {store.EndUndeliverable, "102"},
-	"MOBILE_ACCOUNT_ABNORMAL": {store.EndUndeliverable, "103"},
-	"MOBLLE_TERMINAL_ERROR":   {store.EndUndeliverable, "104"}, // The API misspells this code.
-	"MOBILE_TERMINAL_ERROR":   {store.EndUndeliverable, "104"},
-	"MOBILE_SEND_LIMIT":       {store.EndRejected, "105"},
-	"MOBILE_IN_BLACK":         {store.EndRejected, "106"},
-	"USER_REJECT":             {store.EndRejected, "107"},
-	"CONTENT_KEYWORD":         {store.EndRejected, "108"},
-	"CONTENT_ERROR":           {store.EndRejected, "109"},
-	"SIGNATURE_BLACKLIST":     {store.EndRejected, "110"},
-	"PORT_NOT_REGISTERED":     {store.EndRejected, "111"},
-	"IS_CLOSE":                {store.EndUndeliverable, "112"},
-	"NO_ROUTE":                {store.EndUndeliverable, "113"},
-	"SP_NOT_BY_INTER_SMS":     {store.EndUndeliverable, "115"},
-	"SP_UNKNOWN_ERROR":        {store.EndUndeliverable, "116"},
-	"EXPIRED":                 {store.EndExpired, "117"},
-	"REQUEST_SUCCESS":         {0, pendingErr}, // the provider is still waiting for the carrier's report
+	"MOBILE_NOT_ON_SERVICE":   {store.EndUndeliverable, errcode.PhoneOff},
+	"INVALID_NUMBER":          {store.EndUndeliverable, errcode.NoSuchNumber},
+	"MOBILE_ACCOUNT_ABNORMAL": {store.EndUndeliverable, errcode.Subscriber},
+	"MOBLLE_TERMINAL_ERROR":   {store.EndUndeliverable, errcode.Handset}, // The API misspells this code.
+	"MOBILE_TERMINAL_ERROR":   {store.EndUndeliverable, errcode.Handset},
+	"MOBILE_SEND_LIMIT":       {store.EndRejected, errcode.CarrierLimit},
+	"MOBILE_IN_BLACK":         {store.EndRejected, errcode.CarrierBlocklist},
+	"USER_REJECT":             {store.EndRejected, errcode.OptedOut},
+	"CONTENT_KEYWORD":         {store.EndRejected, errcode.CarrierKeyword},
+	"CONTENT_ERROR":           {store.EndRejected, errcode.CarrierContent},
+	"SIGNATURE_BLACKLIST":     {store.EndRejected, errcode.SignatureBlocked},
+	"PORT_NOT_REGISTERED":     {store.EndRejected, errcode.SignatureUnregistered},
+	"IS_CLOSE":                {store.EndUndeliverable, errcode.ChannelClosed},
+	"NO_ROUTE":                {store.EndUndeliverable, errcode.NoChannel},
+	"SP_NOT_BY_INTER_SMS":     {store.EndUndeliverable, errcode.NoInternational},
+	"SP_UNKNOWN_ERROR":        {store.EndUndeliverable, errcode.CarrierUnknown},
+	"EXPIRED":                 {store.EndExpired, errcode.Expired},
+	"REQUEST_SUCCESS":         {0, errcode.NoReport}, // the provider is still waiting for the carrier's report
 
 	// Some carriers report SMPP states directly.
-	"UNDELIV": {store.EndUndeliverable, "120"},
-	"REJECTD": {store.EndRejected, "120"},
-	"DELETED": {endDeleted, "120"},
-	"ACCEPTD": {endAccepted, "120"},
-	"UNKNOWN": {store.EndUnknown, "120"},
+	"UNDELIV": {store.EndUndeliverable, errcode.CarrierState},
+	"REJECTD": {store.EndRejected, errcode.CarrierState},
+	"DELETED": {endDeleted, errcode.CarrierState},
+	"ACCEPTD": {endAccepted, errcode.CarrierState},
+	"UNKNOWN": {store.EndUnknown, errcode.CarrierState},
 
 	// The carrier's SMS centre sent no report.
-	"MC:0001": {store.EndUnknown, carrierErr},
-	"MC:0151": {store.EndUnknown, carrierErr},
+	"MC:0001": {store.EndUnknown, errcode.CarrierCode},
+	"MC:0151": {store.EndUnknown, errcode.CarrierCode},
 }
 
 // carrierPrefixes lists the prefixes of the carriers' own error codes. Such an error code means
@@ -79,9 +72,9 @@ func meaning(code string, said reportOutcome) (store.Ending, string) {
 	switch code {
 	case "DELIVERED", "DELIVRD", "0":
 		if said != outcomeFailed {
-			return store.EndDelivered, deliveredErr
+			return store.EndDelivered, errcode.None
 		}
-		return store.EndUndeliverable, unknownErr
+		return store.EndUndeliverable, errcode.Other
 	}
 	if f, known := reportCodes[code]; known {
 		return f.ending, f.err
@@ -91,15 +84,15 @@ func meaning(code string, said reportOutcome) (store.Ending, string) {
 		return store.EndRejected, r.err
 	}
 	if strings.HasPrefix(code, "isv.") || strings.HasPrefix(code, "isp.") {
-		return store.EndRejected, unknownErr
+		return store.EndRejected, errcode.Other
 	}
 	for _, prefix := range carrierPrefixes {
 		if strings.HasPrefix(code, prefix) {
-			return store.EndUndeliverable, carrierErr
+			return store.EndUndeliverable, errcode.CarrierCode
 		}
 	}
 	if said == outcomeDelivered {
-		return store.EndDelivered, deliveredErr
+		return store.EndDelivered, errcode.None
 	}
-	return store.EndUndeliverable, unknownErr
+	return store.EndUndeliverable, errcode.Other
 }

@@ -1,9 +1,11 @@
 package aliyun
 
 import (
+	"slices"
 	"testing"
 
 	"smppbridge/store"
+	"smppbridge/store/errcode"
 )
 
 func TestMeaning(t *testing.T) {
@@ -77,13 +79,27 @@ func TestMeaning(t *testing.T) {
 		}
 	}
 	for _, prefix := range carrierPrefixes {
-		if ending, err := meaning(prefix+"0099", no); ending != store.EndUndeliverable || err != carrierErr {
-			t.Errorf("code %s0099: final state = %d, err = %s; want EndUndeliverable and carrierErr", prefix, ending, err)
+		if ending, err := meaning(prefix+"0099", no); ending != store.EndUndeliverable || err != errcode.CarrierCode {
+			t.Errorf("code %s0099: final state = %d, err = %s; want EndUndeliverable and errcode.CarrierCode", prefix, ending, err)
 		}
 	}
 	for code := range reportCodes {
 		if !covered[code] {
 			t.Errorf("report code %s has no test case", code)
 		}
+	}
+}
+
+func TestNoBuiltInErrPassesForForeign(t *testing.T) {
+	check := func(err, code string) {
+		if cause := errcode.Cause(err, code); !slices.Contains(errcode.All(), cause) {
+			t.Errorf("cause of %s = %s, want one in the table", code, cause)
+		}
+	}
+	for code, f := range reportCodes {
+		check(f.err, code)
+	}
+	for code, r := range builtin.byCode {
+		check(r.err, code)
 	}
 }

@@ -7,6 +7,7 @@ import (
 
 	"smppbridge/configs"
 	"smppbridge/store"
+	"smppbridge/store/errcode"
 )
 
 // cachedTerms is the maximum number of policy versions whose terms are in memory. A bill reads
@@ -18,6 +19,7 @@ type terms struct {
 	kinds        map[string]string // the kind of each route
 	numbers      map[string]string // the key "numbers" of each template
 	failsWith000 bool              // the key "outcomes" gives the err 000 to a refusal
+	hasSMSC      bool              // a route has the kind smpp
 }
 
 // Free reports whether a message costs nothing after a report that it was not delivered. Only
@@ -44,12 +46,28 @@ func (p *Prices) Free(version uint64, template, route string, looksMainland bool
 // FailsWith000 reports whether a policy version may give the err 000 to a refusal. Otherwise,
 // only delivered and cancelled messages have that err.
 func (p *Prices) FailsWith000(version uint64) bool {
+	return p.anySince(version, func(t terms) bool { return t.failsWith000 })
+}
+
+// MayUseSMSC reports whether a message of a policy version may have taken an SMPP route. That is
+// always so for a deleted version.
+func (p *Prices) MayUseSMSC(version uint64) bool {
+	if p.anySince(version, func(t terms) bool { return t.hasSMSC }) {
+		return true
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return version <= p.deleted
+}
+
+// anySince reports whether a version or a later one meets a condition.
+func (p *Prices) anySince(version uint64, meets func(terms) bool) bool {
 	latest := p.store.Policy().Version
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	// A message can be sent under a later version than that of its acceptance.
 	for v := min(max(version, p.deleted+1), latest); v <= latest && v > 0; v++ {
-		if p.termsOf(v).failsWith000 {
+		if meets(p.termsOf(v)) {
 			return true
 		}
 	}
@@ -73,9 +91,10 @@ func (p *Prices) termsOf(version uint64) terms {
 	if doc, err := configs.ParseStoredPolicy(fmt.Sprintf("policy version %d", version), stored.Doc); err == nil {
 		for i := range doc.Routes {
 			t.kinds[doc.Routes[i].Name] = doc.Routes[i].Kind
+			t.hasSMSC = t.hasSMSC || doc.Routes[i].Kind == configs.KindSMPP
 		}
 		for _, o := range doc.Outcomes {
-			t.failsWith000 = t.failsWith000 || o.Err == "000"
+			t.failsWith000 = t.failsWith000 || o.Err == errcode.None
 		}
 		for _, tmpl := range doc.Templates {
 			t.numbers[tmpl.Code] = cmp.Or(tmpl.Numbers, doc.Classes[tmpl.Class].Numbers, configs.NumbersMainland)

@@ -12,6 +12,7 @@ import (
 	"smppbridge/bridge/state"
 	"smppbridge/configs"
 	"smppbridge/store"
+	"smppbridge/store/errcode"
 )
 
 // These are the values of the "result" label in the metric that counts syncs.
@@ -30,12 +31,6 @@ const minSyncInterval = 10 * time.Second
 
 // rejectionSyncInterval is the time between the first two syncs after rejections.
 const rejectionSyncInterval = time.Minute
-
-// These are the errs of a rejected template and a rejected signature.
-const (
-	errTemplate  = "031"
-	errSignature = "032"
-)
 
 // A syncSchedule holds the monotonic times that determine a leader's next syncs.
 type syncSchedule struct {
@@ -71,7 +66,7 @@ func (s *syncSchedule) noteSync(account string, now time.Time, every time.Durati
 // NoteAnswer brings the next sync forward if a route's provider has rejected a template or signature.
 // Messages with a withdrawn one fail until the catalog shows the withdrawal, and then wait.
 func (a *Accounts) NoteAnswer(route string, answer provider.Answer) {
-	if answer.Err == errTemplate || answer.Err == errSignature {
+	if errcode.Has(answer.Err, errcode.BlocksTemplate) {
 		a.rejecting.Store(route, true)
 	}
 }

@@ -12,11 +12,10 @@ import (
 	"smppbridge/bridge/state"
 	"smppbridge/configs"
 	"smppbridge/store"
+	"smppbridge/store/errcode"
 )
 
 const (
-	errNoSuchNumber = "102" // receipt error code for a nonexistent phone number
-
 	maxPerAccount = 100_000   // maximum number of records of one account
 	maxRecords    = 1_000_000 // maximum number of records of all accounts
 	maxQueued     = 100_000   // maximum length of Recorder.newer
@@ -38,7 +37,7 @@ type Recorder struct {
 
 type settings struct {
 	accounts map[string]bool // accounts that have "dead_numbers: refuse"
-	routes   map[string]bool // routes on which errNoSuchNumber really means "no such number"
+	routes   map[string]bool // routes on which errcode.NoSuchNumber really means "no such number"
 }
 
 // NewRecorder returns a Recorder that observes the node's store.
@@ -57,7 +56,7 @@ func (r *Recorder) UsePolicy(p *configs.Policy) {
 			s.accounts[a.SystemID] = true
 		}
 	}
-	for i := range p.Routes { // SMPP routes are excluded, because each SMSC defines its own error codes.
+	for i := range p.Routes { // A leader of an older release may commit an SMSC's err without a code.
 		s.routes[p.Routes[i].Name] = p.Routes[i].Kind != configs.KindSMPP
 	}
 	r.settings.Store(s)
@@ -69,7 +68,8 @@ func (r *Recorder) Wants(account []byte) bool { return r.settings.Load().account
 // Observe implements store.PhoneObserver.
 func (r *Recorder) Observe(x store.PhoneResult) {
 	delivered := x.Ending == store.EndDelivered && x.Route != configs.RouteDryRun
-	if !delivered && (x.Err != errNoSuchNumber || !r.settings.Load().routes[x.Route]) {
+	isDead := errcode.Cause(x.Err, x.Code) == errcode.NoSuchNumber && r.settings.Load().routes[x.Route]
+	if !delivered && !isDead {
 		return
 	}
 	r.mu.Lock()

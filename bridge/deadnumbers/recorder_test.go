@@ -98,3 +98,11 @@ func TestListHasOnlyTheAccountsDeadNumbers(t *testing.T) {
 		t.Errorf("removals = %v, records = %d, late changes = %v, error = %v; want 2, 3 and none", removals, left, late, err)
 	}
 }
+
+func TestForeignErrMarksNoNumber(t *testing.T) {
+	r := newRecorder(t)
+	r.Observe(store.PhoneResult{Account: "a", Phone: "1", Route: "api", Err: "102", Code: "UNDELIV:102"}) // The route has changed its kind.
+	if queued := r.take(0); len(queued) > 0 {
+		t.Errorf("queued results = %v, want none", queued)
+	}
+}

@@ -7,6 +7,7 @@ import (
 	"smppbridge/bridge/provider"
 	"smppbridge/bridge/provider/httpcall"
 	"smppbridge/store"
+	"smppbridge/store/errcode"
 )
 
 const (
@@ -33,7 +34,7 @@ func (l *leadership) doubt(c *call, a *provider.Answer) store.OutcomeKind {
 		if l.node.Store.ClusterVersion() >= store.RepeatVersion {
 			return store.OutcomeBlocked
 		}
-	case len(c.members) == 1 && c.members[0].Status.Earlier != 0 && isPhoneLimit(a):
+	case len(c.members) == 1 && c.members[0].Status.Earlier != 0 && errcode.Has(a.Err, errcode.IsPhoneLimit):
 		// The earlier call may have used up the limit. That is no proof, because other codes to
 		// the phone count too.
 		earlier, err := l.node.Store.Attempt(c.members[0].Status.Earlier)
@@ -44,6 +45,3 @@ func (l *leadership) doubt(c *call, a *provider.Answer) store.OutcomeKind {
 	}
 	return 0
 }
-
-// isPhoneLimit reports whether the provider refused a call by its limit per minute, hour or day.
-func isPhoneLimit(a *provider.Answer) bool { return a.Err == "038" || a.Err == "039" || a.Err == "040" }

@@ -11,6 +11,7 @@ import (
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/provider"
 	"smppbridge/store"
+	"smppbridge/store/errcode"
 )
 
 // failbackPolicy adds an account with the primary route a1 and the backup route b1.
@@ -79,7 +80,7 @@ func (r *failbackRig) wantEnding(after time.Duration, want store.Ending, numbers
 
 func TestRejectionOnBackupWaitsForThePrimaryRoute(t *testing.T) {
 	for name, primary := range map[string]provider.Answer{"arrears": inArrears, "an outage": noService} {
-		for _, err := range []string{"032", "053", errTestMode} {
+		for _, err := range []string{"032", "053", errcode.TestMode} {
 			onBackupRoute(t, name+", "+err, failbackPolicy, primary, rejectionWith(err, nil), func(t *testing.T, r *failbackRig) {
 				waiting := r.acceptSpaced("site", "知1", 1, 10)
 				r.wantState(5*time.Minute, store.StateRetry, waiting...)
@@ -126,9 +127,9 @@ func TestFinalRejectionsOnABackupRoute(t *testing.T) {
 		"a bad number":                  {badNumber, "知1"},
 		"a block list":                  {rejectionWith("043", nil), "知1"},
 		"a code that is made permanent": {rejectionWith("032", fault.ErrStays), "知1"},
-		"test mode, made permanent":     {rejectionWith(errTestMode, fault.ErrStays), "知1"},
+		"test mode, made permanent":     {rejectionWith(errcode.TestMode, fault.ErrStays), "知1"},
 		"a promotion":                   {badSignature, "销1，拒收请回复R"},
-		"a promotion in test mode":      {rejectionWith(errTestMode, nil), "销1，拒收请回复R"},
+		"a promotion in test mode":      {rejectionWith(errcode.TestMode, nil), "销1，拒收请回复R"},
 	} {
 		onBackupRoute(t, name, failbackPolicy, inArrears, tt.backup, func(t *testing.T, r *failbackRig) {
 			pass(2 * time.Hour) // 10:00 in China
@@ -191,7 +192,7 @@ func TestRepairedBackupRouteGetsTheMessage(t *testing.T) {
 }
 
 func TestTestModeStartsNoFailover(t *testing.T) {
-	whileA1Answers(t, "beside healthy routes", rejectionWith(errTestMode, nil), func(t *testing.T, r *pingRig) {
+	whileA1Answers(t, "beside healthy routes", rejectionWith(errcode.TestMode, nil), func(t *testing.T, r *pingRig) {
 		r.wantState(atOnce, store.StateFinal, r.acceptSpaced("any", "码1", 1, 2*circuitFailures)...)
 	})
 }

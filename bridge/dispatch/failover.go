@@ -12,13 +12,11 @@ import (
 	"smppbridge/bridge/template"
 	"smppbridge/configs"
 	"smppbridge/store"
+	"smppbridge/store/errcode"
 )
 
 // A route that accepts nothing gives up the messages that have a backup route. README.md has the rules.
-const (
-	giveUpAfter = 10 * time.Second // of retries without an accepted call
-	errTestMode = "058"
-)
+const giveUpAfter = 10 * time.Second // of retries without an accepted call
 
 // The type "unaccepted" holds the calls since a route's last acceptance that surely sent nothing.
 type unaccepted struct {
@@ -56,7 +54,7 @@ func (c *call) failed(a *provider.Answer) bool { return a.Outage || c.lost }
 // A refused batch is no failure: five lists with a bad number are no outage. A new leader knows a
 // message that was moving only by its err. Without a backup route, the next rejection ends that message.
 func (l *leadership) judge(c *call, id store.AttemptID, a *provider.Answer) {
-	inTestMode := a.Kind == store.OutcomeRejected && a.Err == errTestMode && !errors.Is(a.Cause, fault.ErrStays)
+	inTestMode := a.Kind == store.OutcomeRejected && a.Err == errcode.TestMode && !errors.Is(a.Cause, fault.ErrStays)
 	c.mayMove = (routeMayBeAtFault(a) || inTestMode) && !l.isPromotion(c) && !l.wasInPartlySentBatch(c, a)
 	s := l.routes
 	s.mu.Lock()
@@ -121,7 +119,7 @@ func routeMayBeAtFault(a *provider.Answer) bool {
 	case errors.Is(a.Cause, fault.ErrStays):
 		return false
 	case a.Kind == store.OutcomeRejected:
-		return fault.MayConcernRoute(a.Err)
+		return errcode.Has(a.Err, errcode.MayConcernRoute)
 	}
 	return a.Kind == store.OutcomeRetry && a.LimitEnding == 0 && !a.Outage && !a.Account
 }

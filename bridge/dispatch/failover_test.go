@@ -12,6 +12,7 @@ import (
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/provider"
 	"smppbridge/store"
+	"smppbridge/store/errcode"
 )
 
 var (
@@ -149,10 +150,10 @@ func TestRejectionsOfAThrottledMessage(t *testing.T) {
 		want    store.State
 	}{
 		{"a2 b1", "032", store.StateSent},
-		{"a2 b1", errTestMode, store.StateSent},
+		{"a2 b1", errcode.TestMode, store.StateSent},
 		{"a2 b1", badNumber.Err, store.StateFinal},
 		{"a1", "032", store.StateFinal},
-		{"a1", errTestMode, store.StateFinal},
+		{"a1", errcode.TestMode, store.StateFinal},
 	} {
 		whileA1Answers(t, tt.by+" "+tt.err, queueFull, func(t *testing.T, r *pingRig) {
 			r.setRunning("a2", 4)
@@ -168,7 +169,7 @@ func TestRejectionsOfAThrottledMessage(t *testing.T) {
 		})
 	}
 	testMode := badSignature
-	testMode.Err = errTestMode
+	testMode.Err = errcode.TestMode
 	for cause, want := range map[error]store.State{nil: store.StateRetry, fault.ErrStays: store.StateFinal} {
 		whileA1Answers(t, fmt.Sprint("a1 is paused, cause: ", cause), queueFull, func(t *testing.T, r *pingRig) {
 			r.setRunning("a2", 4)

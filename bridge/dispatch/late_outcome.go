@@ -6,11 +6,8 @@ import (
 
 	"smppbridge/bridge/state"
 	"smppbridge/store"
+	"smppbridge/store/errcode"
 )
-
-// errCodeNotCalled is an error code for receipts. It means that the message's API call was
-// planned but never made.
-const errCodeNotCalled = "098"
 
 // withdraw undoes a Begin command that may or may not have been committed. A Begin records API
 // calls (attempts) before they are made. This node made none of these calls, but other nodes
@@ -51,7 +48,7 @@ func recordNotCalled(ctx context.Context, node *state.Node, watch *store.BeginWa
 	var outcomes []store.Outcome
 	for _, a := range begun.Attempts {
 		if a.ID != 0 {
-			outcomes = append(outcomes, store.Outcome{Attempt: a.ID, Kind: store.OutcomeRetry, Err: errCodeNotCalled})
+			outcomes = append(outcomes, store.Outcome{Attempt: a.ID, Kind: store.OutcomeRetry, Err: errcode.NotCalled})
 		}
 	}
 	if err := finishLate(ctx, node, outcomes); err != nil {

@@ -8,12 +8,10 @@ import (
 
 	"smppbridge/bridge/state"
 	"smppbridge/store"
+	"smppbridge/store/errcode"
 )
 
 const (
-	errCodeSuperseded = "093" // the API has taken a newer message
-	errCodeUncertain  = "099"
-
 	newestHold = time.Second // how long a message waits before it is compared again
 	// A planned call counts as running for one to two plannedFor. After that, the store shows it.
 	plannedFor = 2 * time.Second
@@ -130,9 +128,9 @@ func (n *newest) newer(p *plannedMessage) (taken, open bool) {
 // superseded returns the end of an outdated message.
 func superseded(number store.Number, s *store.Status) store.CloseItem {
 	if s.Earlier != 0 { // an earlier call may have sent it
-		return store.CloseItem{Number: number, Revision: s.Revision, Ending: store.EndUnknown, Err: errCodeUncertain}
+		return store.CloseItem{Number: number, Revision: s.Revision, Ending: store.EndUnknown, Err: errcode.Uncertain}
 	}
-	return store.CloseItem{Number: number, Revision: s.Revision, Ending: store.EndDeleted, Err: errCodeSuperseded}
+	return store.CloseItem{Number: number, Revision: s.Revision, Ending: store.EndDeleted, Err: errcode.Superseded}
 }
 
 // maxRetrying bounds the memory of recorder.retrying.

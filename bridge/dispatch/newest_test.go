@@ -6,6 +6,7 @@ import (
 
 	"smppbridge/bridge/statetest"
 	"smppbridge/store"
+	"smppbridge/store/errcode"
 )
 
 var newestPolicy = strings.Replace(rigPolicy, "validity: 1m", "validity: 1m, newest_only: true", 1)
@@ -69,8 +70,8 @@ func TestOlderMessageEndsAcrossAReplacement(t *testing.T) {
 		r.planner.newest = newNewest(r.node)
 		dr := r.planRound(64)
 		r.dropOutdated(dr)
-		if len(dr.closing) != 1 || dr.closing[0].Err != errCodeSuperseded {
-			t.Errorf("ended messages = %+v, want one with err %s", dr.closing, errCodeSuperseded)
+		if len(dr.closing) != 1 || dr.closing[0].Err != errcode.Superseded {
+			t.Errorf("ended messages = %+v, want one with err %s", dr.closing, errcode.Superseded)
 		}
 	})
 }
@@ -93,8 +94,8 @@ func TestEndOfASupersededMessage(t *testing.T) {
 		want   store.Ending
 		err    string
 	}{
-		{"it was never sent", store.Status{}, store.EndDeleted, errCodeSuperseded},
-		{"an earlier call may have sent it", store.Status{Earlier: 1}, store.EndUnknown, errCodeUncertain},
+		{"it was never sent", store.Status{}, store.EndDeleted, errcode.Superseded},
+		{"an earlier call may have sent it", store.Status{Earlier: 1}, store.EndUnknown, errcode.Uncertain},
 	} {
 		if got := superseded(1, &tt.status); got.Ending != tt.want || got.Err != tt.err {
 			t.Errorf("%s: end = %v with %s, want %v with %s", tt.name, got.Ending, got.Err, tt.want, tt.err)

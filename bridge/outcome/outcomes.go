@@ -21,10 +21,6 @@ const reportWithin = 72 * time.Hour
 // FirstRetry is the shortest backoff before a message is sent again.
 const FirstRetry = time.Second
 
-// errCodeUncertain is the receipt error code that means "the message may or may not have been
-// sent".
-const errCodeUncertain = "099"
-
 // Options holds the dependencies and settings of Outcomes.
 type Options struct {
 	Node   *state.Node

@@ -9,6 +9,7 @@ import (
 	"smppbridge/bridge/provider"
 	"smppbridge/configs"
 	"smppbridge/store"
+	"smppbridge/store/errcode"
 )
 
 // These constants control the polling of sent messages that have no delivery report.
@@ -108,7 +109,7 @@ func (p *poller) addToGroup(r *pollRound, u *unreported) {
 func (p *poller) endUnknown(f *findings, u *unreported) {
 	p.outcomes.metrics.unreported(reportWithin)
 	f.ending = append(f.ending, store.CloseItem{
-		Number: u.Number, Revision: u.Status.Revision, Ending: store.EndUnknown, Err: errCodeUncertain})
+		Number: u.Number, Revision: u.Status.Revision, Ending: store.EndUnknown, Err: errcode.Uncertain})
 }
 
 // askGroup makes one query and decides the next step for each message of the group.

@@ -13,6 +13,7 @@ import (
 	"smppbridge/bridge/state"
 	"smppbridge/configs"
 	"smppbridge/store"
+	"smppbridge/store/errcode"
 )
 
 const (
@@ -222,7 +223,7 @@ func (o *Outcomes) takeStep(q *query, a *store.Attempt, k facts, f *findings) {
 			f.noOutID++
 		}
 		f.ending = append(f.ending, store.CloseItem{
-			Number: q.Number, Revision: q.Status.Revision, Ending: store.EndUnknown, Err: errCodeUncertain})
+			Number: q.Number, Revision: q.Status.Revision, Ending: store.EndUnknown, Err: errcode.Uncertain})
 	case askAgain, awaitReport, resend:
 		f.resendsBatch = f.resendsBatch || next == resend && len(a.Members) > 1 && !q.Status.Alone
 		f.found = append(f.found, store.FoundItem{

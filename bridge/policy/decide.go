@@ -10,14 +10,11 @@ import (
 	"smppbridge/configs"
 	"smppbridge/smpp"
 	"smppbridge/store"
+	"smppbridge/store/errcode"
 )
 
-const (
-	// ErrCodeExpired is the receipt error code of a message that expired before it was sent.
-	ErrCodeExpired = "117"
-
-	errCodeNoTemplate = "031" // the policy lacks the message's account, template or route
-)
+// ErrCodeExpired is the receipt error code of a message that expired before it was sent.
+const ErrCodeExpired = errcode.Expired
 
 // MaySubmit decides whether to accept a submit_sm. It checks the fields, the template, the
 // phone number, the opt-out list, the budget and any pauses. It overwrites msg with the message
@@ -116,14 +113,14 @@ func (c *Current) MaySend(p *Policy, m *store.Message, s *store.Status, now time
 	case v.over(now):
 		return nil, RouteChoice{}, expired(s)
 	case v.EndsByLimit(now): // the message would expire before its sending hours begin
-		return nil, RouteChoice{}, &End{store.EndRejected, cmp.Or(s.Err, errCodeHours)}
+		return nil, RouteChoice{}, &End{store.EndRejected, cmp.Or(s.Err, errcode.SendingHours)}
 	}
 	// Check the opt-out list again, because the recipient may have opted out after the submit.
 	// Also, the check needs the template's class. For a long message, that class was unknown at
 	// submit time.
 	if c.optedOutBeforeSend(routes.Account, t, m, s, matchedNow) {
 		c.metrics.optRefused.Inc()
-		return nil, RouteChoice{}, &End{store.EndRejected, errCodeOptedOut}
+		return nil, RouteChoice{}, &End{store.EndRejected, errcode.OptedOut}
 	}
 	pauses := c.paused.Load()
 	routes.paused = pauses.PausedCode(t) != "" || pauses.PrefixMode(routes.Account, m) != ""
@@ -136,7 +133,7 @@ func (c *Current) countUnsentLongText(m *store.Message, err error) {
 		c.metrics.unroutable.WithLabelValues(m.TemplateCode).Inc()
 		c.streaks.Unroutable(m.TemplateCode)
 	case isKeepable(err): // Package keptlist counts it.
-	case !errors.Is(err, ErrUnknownAccount) && planErrCode(err) == errCodeNoTemplate:
+	case !errors.Is(err, ErrUnknownAccount) && planErrCode(err) == errcode.Template:
 		c.streaks.RefusedLongText(m.Account, m.Phone, m.Text)
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"smppbridge/bridge/template"
 	"smppbridge/smpp"
 	"smppbridge/store"
+	"smppbridge/store/errcode"
 )
 
 // This file decides which refused texts an account with keep_unmatched may keep. See package kept.
@@ -62,7 +63,7 @@ func (a *Account) keepText(msg *store.Message, n namedContent, err error) bool {
 func (p *Policy) keepsLongText(m *store.Message, err error) bool {
 	a := p.Accounts[m.Account]
 	isStored := a != nil && a.KeepUnmatched && m.KeepText && len(m.Parts) > 0
-	if !isStored || planErrCode(err) != kept.Err {
+	if !isStored || planErrCode(err) != errcode.Template {
 		return false
 	}
 	text, decodeErr := DecodeJoined(m.DataCoding, a.Alphabet, m.Text)

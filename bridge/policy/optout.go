@@ -22,10 +22,6 @@ import (
 // Records are never removed.
 const SpaceOptOut = "optout"
 
-// errCodeOptedOut is the value of a receipt's err field if the recipient has opted out. The
-// provider's error USER_REJECT maps to the same value.
-const errCodeOptedOut = "107"
-
 var errOptedOut = errors.New("the number has opted out of the account's messages of this class")
 
 // These constants name the origin of an opt-out or opt-in, in records and in metric labels.

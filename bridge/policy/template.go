@@ -12,6 +12,7 @@ import (
 	"smppbridge/configs/textfile"
 	"smppbridge/smpp"
 	"smppbridge/store"
+	"smppbridge/store/errcode"
 )
 
 // A Template is a template of the policy, with the rules of its class.
@@ -107,14 +108,10 @@ func (a *Account) checkNumber(t *Template, m *store.Message) error {
 // planErrCode returns the receipt error code for an error of [Policy.TemplateAndRoutes].
 func planErrCode(err error) string {
 	if errors.Is(err, errNumberNotAllowed) || errors.Is(err, errAmbiguous) || errors.Is(err, errMixedTON) {
-		return errCodeNumbers
+		return errcode.NumberNotAllowed
 	}
-	return errCodeNoTemplate
+	return errcode.Template
 }
-
-// errCodeNumbers is the receipt error code for a phone number that the template does not allow.
-// The API's isv.DOMESTIC_NUMBER_NOT_SUPPORTED maps to the same code.
-const errCodeNumbers = "090"
 
 // addTemplates compiles the templates, each with the rules of its class.
 func (p *Policy) addTemplates(doc *configs.Policy) error {

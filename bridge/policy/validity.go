@@ -8,15 +8,7 @@ import (
 	"smppbridge/bridge/provider"
 	"smppbridge/configs"
 	"smppbridge/store"
-)
-
-// These receipt error codes mean that a limit would delay a message beyond its expiry time. The
-// first three are also used when Alibaba Cloud enforces its own limits per phone number.
-const (
-	errCodePhoneMinute = "038"
-	errCodePhoneHour   = "039"
-	errCodePhoneDay    = "040"
-	errCodeHours       = "095" // the message would expire before its allowed sending hours begin
+	"smppbridge/store/errcode"
 )
 
 // validUntil returns the expiry time of a message that is due at start. The result is in Unix
@@ -105,11 +97,11 @@ func (v Validity) EndsByPhoneLimit(free, now time.Time) bool {
 func PhoneLimitErr(r store.Rule) string {
 	switch r.Period {
 	case time.Minute.Milliseconds():
-		return errCodePhoneMinute
+		return errcode.PhoneMinuteLimit
 	case time.Hour.Milliseconds():
-		return errCodePhoneHour
+		return errcode.PhoneHourLimit
 	}
-	return errCodePhoneDay
+	return errcode.PhoneDayLimit
 }
 
 // clockSkew is the tolerated difference between the API's clock and this node's clock. Alibaba
@@ -139,5 +131,5 @@ func (v Validity) UntilMorning(a *provider.Answer, now time.Time) time.Duration 
 // does not document the error code for this refusal. So any unknown error code qualifies. So do
 // the generic errors about parameters (036), frequency (040) and content (051).
 func mayMeanNight(a *provider.Answer) bool {
-	return a.Code == "other" || a.Err == "036" || a.Err == errCodePhoneDay || a.Err == "051"
+	return a.Code == "other" || errcode.Has(a.Err, errcode.MayMeanNight)
 }

@@ -6,6 +6,7 @@ import (
 
 	"smppbridge/configs"
 	"smppbridge/store"
+	"smppbridge/store/errcode"
 )
 
 // CodeDryRun is the result code of a message whose sending was only simulated. Sending is
@@ -13,7 +14,7 @@ import (
 const CodeDryRun = "DRYRUN"
 
 // ErrCodeDelivered is the err field in the receipt of a delivered message.
-const ErrCodeDelivered = "000"
+const ErrCodeDelivered = errcode.None
 
 // DryRun is a Sender that simulates the API calls of ESME accounts with the option dry_run. It
 // passes all other calls to the embedded Sender. DryRun.Find reports every simulated message as

@@ -3,8 +3,8 @@ package tencent
 import (
 	"testing"
 
-	"smppbridge/bridge/internal/fault"
 	"smppbridge/store"
+	"smppbridge/store/errcode"
 )
 
 // No other provider may bypass a block list, a content filter or a phone's limit.
@@ -25,7 +25,7 @@ func TestProtectiveRefusalsAllowNoOtherRoute(t *testing.T) {
 		if a.Kind != store.OutcomeRejected { // A retried message can move whatever its err.
 			t.Errorf("%s: kind = %v, want a rejection", code, a.Kind)
 		}
-		if mayMove := a.ProviderOnly || fault.MayConcernRoute(a.Err); a.Code != code || mayMove != want {
+		if mayMove := a.ProviderOnly || errcode.Has(a.Err, errcode.MayConcernRoute); a.Code != code || mayMove != want {
 			t.Errorf("%s: code = %s, the message may move = %t; want %t", code, a.Code, mayMove, want)
 		}
 	}

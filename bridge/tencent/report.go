@@ -9,6 +9,7 @@ import (
 
 	"smppbridge/bridge/provider"
 	"smppbridge/store"
+	"smppbridge/store/errcode"
 )
 
 // Values from Tencent are stored and logged only if they match these patterns.
@@ -44,11 +45,11 @@ func (r *report) result(now time.Time) provider.Found {
 	}
 	switch strings.ToUpper(r.ReportStatus) {
 	case "SUCCESS":
-		f.Ending, f.Err = store.EndDelivered, "000"
+		f.Ending, f.Err = store.EndDelivered, errcode.None
 	case "FAIL":
 		f.Ending, f.Err = failedDelivery(f.Code)
 		if f.Code == codeUnicomNoNumber && !strings.HasPrefix(strings.TrimPrefix(r.PhoneNumber, "+"), "86") {
-			f.Err = "119" // The meaning of this code is unknown for carriers abroad.
+			f.Err = errcode.CarrierCode // The meaning of this code is unknown for carriers abroad.
 		}
 	default:
 		return provider.Found{Known: true}
@@ -60,21 +61,21 @@ func (r *report) result(now time.Time) provider.Found {
 func failedDelivery(code string) (store.Ending, string) {
 	switch code {
 	case "MK:0000", "MK:0001", "MK00001", "MK:0012", codeUnicomNoNumber: // The number does not exist.
-		return store.EndUndeliverable, "102"
+		return store.EndUndeliverable, errcode.NoSuchNumber
 	case "EXPIRED":
-		return store.EndExpired, "117"
+		return store.EndExpired, errcode.Expired
 	case "UNDELIV":
-		return store.EndUndeliverable, "120"
+		return store.EndUndeliverable, errcode.CarrierState
 	case "REJECTD":
-		return store.EndRejected, "120"
+		return store.EndRejected, errcode.CarrierState
 	case "UNKNOWN":
-		return store.EndUnknown, "120"
+		return store.EndUnknown, errcode.CarrierState
 	case "MC:0001", "MC:0151": // The carrier's SMS centre sent no report.
-		return store.EndUnknown, "119"
+		return store.EndUnknown, errcode.CarrierCode
 	case "":
-		return store.EndUndeliverable, "199"
+		return store.EndUndeliverable, errcode.Other
 	}
-	return store.EndUndeliverable, "119"
+	return store.EndUndeliverable, errcode.CarrierCode
 }
 
 // A batch holds delivery reports and SMS replies. They come from one callback, or from one poll

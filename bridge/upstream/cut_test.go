@@ -12,6 +12,7 @@ import (
 	"smppbridge/configs"
 	"smppbridge/smpp"
 	"smppbridge/store"
+	"smppbridge/store/errcode"
 )
 
 // The helper "joined" checks that the parts form one message, and returns the text of that
@@ -126,8 +127,8 @@ func TestPartStaysThrottled(t *testing.T) {
 		c, notes := call("o", strings.Repeat("a", 153*3)), 0
 		c.PartThrottled = func() { notes++ }
 		a := r.Send(t.Context(), c)
-		if a.Kind != store.OutcomeRejected || a.Err != errThrottled || !errors.Is(a.Cause, fault.ErrStays) {
-			t.Errorf("answer = %+v, want a final rejection with err %s", a, errThrottled)
+		if a.Kind != store.OutcomeRejected || a.Err != errcode.Throttled || !errors.Is(a.Cause, fault.ErrStays) {
+			t.Errorf("answer = %+v, want a final rejection with err %s", a, errcode.Throttled)
 		}
 		later := r.centre.got()[1:]
 		if want := int((r.route.Timeout+partsTimeout)/throttledPause) + 1; len(later) != want || notes != want {

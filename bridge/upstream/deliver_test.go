@@ -2,6 +2,7 @@ package upstream
 
 import (
 	"errors"
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -10,6 +11,7 @@ import (
 	"smppbridge/configs"
 	"smppbridge/smpp"
 	"smppbridge/store"
+	"smppbridge/store/errcode"
 )
 
 const receiptText = "id:0A1b sub:001 dlvrd:001 submit date:2601021504 done date:2601021505 stat:%s err:%s text:stat:UNDELIV err:777"
@@ -39,7 +41,7 @@ func TestReceipts(t *testing.T) {
 		{"in message_payload", smpp.DeliverSM{TLVs: smpp.TLVs("").With(smpp.TagMessagePayload, receiptOf("UNKNOWN", "000"))}, "",
 			provider.IncomingReport{BizID: "acct/0A1b", Ending: store.EndUnknown, Err: "199", Code: "UNKNOWN:000"}},
 		{"TLVs only", smpp.DeliverSM{TLVs: tlv("0A1b", 5).With(smpp.TagNetworkErrorCode, "\x03\x00\x22")}, "",
-			provider.IncomingReport{BizID: "acct/0A1b", Ending: store.EndUndeliverable, Err: "034"}},
+			provider.IncomingReport{BizID: "acct/0A1b", Ending: store.EndUndeliverable, Err: "034", Code: "034"}},
 		{"TLVs take priority over the text", smpp.DeliverSM{ShortMessage: receiptOf("DELIVRD", "000"), TLVs: tlv("99", 8)}, "",
 			provider.IncomingReport{BizID: "acct/99", OtherBizID: "acct/0A1b", Ending: store.EndRejected, Err: "199", Code: "DELIVRD:000"}},
 		{"ENROUTE is not final", smpp.DeliverSM{ShortMessage: receiptOf("ENROUTE", "000")}, "",
@@ -238,4 +240,15 @@ func TestFloodOfReceipts(t *testing.T) {
 			t.Errorf("responses = %d, want %d; committed receipts = %d, want %d", got, n, taken, n-refused)
 		}
 	})
+}
+
+func TestEachOwnErrIsMarkedAsForeign(t *testing.T) {
+	for _, text := range []string{"", "UNDELIV", "EXPIRED", "MK:0001", "DELIVRD:000", strings.Repeat("x", maxCodeLength)} {
+		for n := 1; n <= 999; n++ {
+			err := fmt.Sprintf("%03d", n)
+			if code := markForeign(text, err); errcode.Cause(err, code) != errcode.Foreign || len(code) > maxCodeLength {
+				t.Errorf("err %s with the text %q has the code %q", err, text, code)
+			}
+		}
+	}
 }

@@ -6,6 +6,7 @@ import (
 	"smppbridge/bridge/provider"
 	"smppbridge/smpp"
 	"smppbridge/store"
+	"smppbridge/store/errcode"
 )
 
 // Answer.Code holds one of these constants, or the standard name of a command_status.
@@ -26,38 +27,19 @@ const (
 	codeOther       = "other"
 )
 
-// These are the error codes for a receipt's "err" field. Routes to cloud APIs use the same
-// codes, so an ESME does not need to know which route was used.
-const (
-	errSystem      = "021"
-	errTemplate    = "031"
-	errDestination = "033"
-	errParameter   = "036"
-	errLength      = "044"
-	errContent     = "051"
-	errSource      = "053"
-	errPermission  = "055"
-	errCredentials = "060"
-	errThrottled   = "096"
-	errUnreachable = "097"
-	errNotMade     = "098"
-	errUncertain   = "099"
-	errOther       = "199"
-)
-
 // The map "answers" holds the Answer for each failure that has no command_status, such as a
 // timeout.
 var answers = map[string]provider.Answer{
-	codeNoRoute:     retry(codeNoRoute, errNotMade, provider.Answer{}), // the route was removed from the policy
-	codeNotBound:    retry(codeNotBound, errUnreachable, provider.Answer{Outage: true}),
-	codeUnreachable: retry(codeUnreachable, errUnreachable, provider.Answer{Outage: true}),
-	codeTLS:         retry(codeTLS, errUnreachable, provider.Answer{Outage: true}),
-	codeRefused:     retry(codeRefused, errCredentials, provider.Answer{Account: true}),
-	codeNoLogin:     retry(codeNoLogin, errCredentials, provider.Answer{Account: true}),
-	codeTooLate:     retry(codeTooLate, errNotMade, provider.Answer{}),
-	codeCanceled:    retry(codeCanceled, errNotMade, provider.Answer{}),
-	codeUnsupported: rejected(codeUnsupported, errContent),
-	codePartial:     rejected(codePartial, errSystem),
+	codeNoRoute:     retry(codeNoRoute, errcode.NotCalled, provider.Answer{}), // the route was removed from the policy
+	codeNotBound:    retry(codeNotBound, errcode.Unreachable, provider.Answer{Outage: true}),
+	codeUnreachable: retry(codeUnreachable, errcode.Unreachable, provider.Answer{Outage: true}),
+	codeTLS:         retry(codeTLS, errcode.Unreachable, provider.Answer{Outage: true}),
+	codeRefused:     retry(codeRefused, errcode.Credentials, provider.Answer{Account: true}),
+	codeNoLogin:     retry(codeNoLogin, errcode.Credentials, provider.Answer{Account: true}),
+	codeTooLate:     retry(codeTooLate, errcode.NotCalled, provider.Answer{}),
+	codeCanceled:    retry(codeCanceled, errcode.NotCalled, provider.Answer{}),
+	codeUnsupported: rejected(codeUnsupported, errcode.Content),
+	codePartial:     rejected(codePartial, errcode.ProviderInternal),
 	codeTimeout:     uncertain(codeTimeout),
 	codeLost:        uncertain(codeLost),
 }
@@ -75,59 +57,59 @@ func rejected(code, err string) provider.Answer {
 
 // uncertain returns the Answer for a submit_sm that was written but got no response.
 func uncertain(code string) provider.Answer {
-	return provider.Answer{Kind: store.OutcomeUncertain, Code: code, Err: errUncertain, Outage: true, Whole: true}
+	return provider.Answer{Kind: store.OutcomeUncertain, Code: code, Err: errcode.Uncertain, Outage: true, Whole: true}
 }
 
 // statuses maps the error statuses of a submit_sm_resp to Answers (SMPP 3.4, 5.1.3). An
 // unlisted status counts as a permanent rejection. Vendor-specific statuses usually mean that
 // the message itself is invalid.
 var statuses = map[smpp.Status]provider.Answer{
-	smpp.StatusThrottled: retry("", errThrottled, provider.Answer{Throttled: true}),
-	smpp.StatusMsgQFul:   retry("", errThrottled, provider.Answer{Throttled: true}),
+	smpp.StatusThrottled: retry("", errcode.Throttled, provider.Answer{Throttled: true}),
+	smpp.StatusMsgQFul:   retry("", errcode.Throttled, provider.Answer{Throttled: true}),
 
-	smpp.StatusSysErr:    retry("", errSystem, provider.Answer{Outage: true, Declined: true}),
-	smpp.StatusXTAppn:    retry("", errSystem, provider.Answer{Outage: true, Declined: true}),
-	smpp.StatusInvBndSts: retry("", errSystem, provider.Answer{Outage: true}),
+	smpp.StatusSysErr:    retry("", errcode.ProviderInternal, provider.Answer{Outage: true, Declined: true}),
+	smpp.StatusXTAppn:    retry("", errcode.ProviderInternal, provider.Answer{Outage: true, Declined: true}),
+	smpp.StatusInvBndSts: retry("", errcode.ProviderInternal, provider.Answer{Outage: true}),
 
-	smpp.StatusBindFail:      retry("", errPermission, provider.Answer{Account: true}),
-	smpp.StatusInvPaswd:      retry("", errPermission, provider.Answer{Account: true}),
-	smpp.StatusInvSysID:      retry("", errPermission, provider.Answer{Account: true}),
-	smpp.StatusProhibited:    retry("", errPermission, provider.Answer{Account: true}),
-	smpp.StatusSerTypUnauth:  retry("", errPermission, provider.Answer{Account: true}),
-	smpp.StatusSerTypDenied:  retry("", errPermission, provider.Answer{Account: true}),
-	smpp.StatusSerTypUnavail: retry("", errPermission, provider.Answer{Account: true}),
+	smpp.StatusBindFail:      retry("", errcode.Permission, provider.Answer{Account: true}),
+	smpp.StatusInvPaswd:      retry("", errcode.Permission, provider.Answer{Account: true}),
+	smpp.StatusInvSysID:      retry("", errcode.Permission, provider.Answer{Account: true}),
+	smpp.StatusProhibited:    retry("", errcode.Permission, provider.Answer{Account: true}),
+	smpp.StatusSerTypUnauth:  retry("", errcode.Permission, provider.Answer{Account: true}),
+	smpp.StatusSerTypDenied:  retry("", errcode.Permission, provider.Answer{Account: true}),
+	smpp.StatusSerTypUnavail: retry("", errcode.Permission, provider.Answer{Account: true}),
 
-	smpp.StatusInvDstAdr:         rejected("", errDestination),
-	smpp.StatusInvDstTON:         rejected("", errDestination),
-	smpp.StatusInvDstNPI:         rejected("", errDestination),
-	smpp.StatusInvDstAddrSubunit: rejected("", errDestination),
-	smpp.StatusInvSrcAdr:         rejected("", errSource),
-	smpp.StatusInvSrcTON:         rejected("", errSource),
-	smpp.StatusInvSrcNPI:         rejected("", errSource),
-	smpp.StatusInvSrcAddrSubunit: rejected("", errSource),
-	smpp.StatusInvMsgLen:         rejected("", errLength),
-	smpp.StatusInvDCS:            rejected("", errContent),
-	smpp.StatusInvDftMsgID:       rejected("", errTemplate),
-	smpp.StatusInvCmdLen:         rejected("", errParameter),
-	smpp.StatusInvCmdID:          rejected("", errParameter),
-	smpp.StatusInvEsmClass:       rejected("", errParameter),
-	smpp.StatusInvExpiry:         rejected("", errParameter),
-	smpp.StatusInvSched:          rejected("", errParameter),
-	smpp.StatusInvSerTyp:         rejected("", errParameter),
-	smpp.StatusInvPrtFlg:         rejected("", errParameter),
-	smpp.StatusInvRegDlvFlg:      rejected("", errParameter),
-	smpp.StatusInvOptParStream:   rejected("", errParameter),
-	smpp.StatusOptParNotAllwd:    rejected("", errParameter),
-	smpp.StatusInvParLen:         rejected("", errParameter),
-	smpp.StatusMissingOptParam:   rejected("", errParameter),
-	smpp.StatusInvOptParamVal:    rejected("", errParameter),
+	smpp.StatusInvDstAdr:         rejected("", errcode.InvalidNumber),
+	smpp.StatusInvDstTON:         rejected("", errcode.InvalidNumber),
+	smpp.StatusInvDstNPI:         rejected("", errcode.InvalidNumber),
+	smpp.StatusInvDstAddrSubunit: rejected("", errcode.InvalidNumber),
+	smpp.StatusInvSrcAdr:         rejected("", errcode.Sender),
+	smpp.StatusInvSrcTON:         rejected("", errcode.Sender),
+	smpp.StatusInvSrcNPI:         rejected("", errcode.Sender),
+	smpp.StatusInvSrcAddrSubunit: rejected("", errcode.Sender),
+	smpp.StatusInvMsgLen:         rejected("", errcode.TooLong),
+	smpp.StatusInvDCS:            rejected("", errcode.Content),
+	smpp.StatusInvDftMsgID:       rejected("", errcode.Template),
+	smpp.StatusInvCmdLen:         rejected("", errcode.Parameter),
+	smpp.StatusInvCmdID:          rejected("", errcode.Parameter),
+	smpp.StatusInvEsmClass:       rejected("", errcode.Parameter),
+	smpp.StatusInvExpiry:         rejected("", errcode.Parameter),
+	smpp.StatusInvSched:          rejected("", errcode.Parameter),
+	smpp.StatusInvSerTyp:         rejected("", errcode.Parameter),
+	smpp.StatusInvPrtFlg:         rejected("", errcode.Parameter),
+	smpp.StatusInvRegDlvFlg:      rejected("", errcode.Parameter),
+	smpp.StatusInvOptParStream:   rejected("", errcode.Parameter),
+	smpp.StatusOptParNotAllwd:    rejected("", errcode.Parameter),
+	smpp.StatusInvParLen:         rejected("", errcode.Parameter),
+	smpp.StatusMissingOptParam:   rejected("", errcode.Parameter),
+	smpp.StatusInvOptParamVal:    rejected("", errcode.Parameter),
 }
 
 // refusal returns the Answer for a status other than ESME_ROK.
 func refusal(st smpp.Status) provider.Answer {
 	a, ok := statuses[st]
 	if !ok {
-		a = rejected("", errOther)
+		a = rejected("", errcode.Other)
 	}
 	a.Code, a.Said = codeOf(st), st.String()
 	if a.Code == codeOther {

@@ -1,6 +1,7 @@
 package upstream
 
 import (
+	"cmp"
 	"encoding/binary"
 	"fmt"
 	"regexp"
@@ -11,6 +12,7 @@ import (
 	"smppbridge/configs"
 	"smppbridge/smpp"
 	"smppbridge/store"
+	"smppbridge/store/errcode"
 )
 
 // These are message types in the esm_class of a deliver_sm (SMPP 3.4, 5.2.12).
@@ -59,8 +61,15 @@ func (r *route) readReceipt(m *smpp.DeliverSM) (report provider.IncomingReport, 
 	if !ok || report.BizID == "" {
 		return provider.IncomingReport{}, false
 	}
-	report.Err = errOf(m, fields["err"], report.Ending)
 	report.Code = codeText(fields["stat"], fields["err"])
+	report.Err = errOf(m, fields["err"], report.Ending)
+	switch report.Err {
+	case errcode.None:
+	case "":
+		report.Err = errcode.Other
+	default:
+		report.Code = markForeign(report.Code, report.Err)
+	}
 	return report, true
 }
 
@@ -89,6 +98,18 @@ func codeText(stat, err string) string {
 		return ""
 	}
 	return printable(stat)
+}
+
+// markForeign returns a code by which errcode.Cause recognises the SMSC's own err. It changes as little
+// as possible, because HTTP clients get the code, or else the err, as the reason of a failure.
+func markForeign(code, err string) string {
+	switch {
+	case code == "":
+		return err
+	case errcode.Cause(err, code) == errcode.Foreign:
+		return code
+	}
+	return cmp.Or(codeText(code, err), err)
 }
 
 // receiptField matches a field of a receipt's text.
@@ -161,10 +182,10 @@ func endingOf(stat string) (ending store.Ending, known bool) {
 }
 
 // errOf returns a receipt's three-character error code. The code comes from the text or from
-// network_error_code (SMPP 3.4, 5.3.2.31).
+// network_error_code (SMPP 3.4, 5.3.2.31). It is empty if a failure has no usable code.
 func errOf(m *smpp.DeliverSM, text string, ending store.Ending) string {
 	if ending == store.EndDelivered || ending == 0 {
-		return "000"
+		return errcode.None
 	}
 	if isErr(text) {
 		return text
@@ -174,7 +195,7 @@ func errOf(m *smpp.DeliverSM, text string, ending store.Ending) string {
 			return fmt.Sprintf("%03d", n)
 		}
 	}
-	return errOther
+	return ""
 }
 
 func isErr(s string) bool {
@@ -183,7 +204,7 @@ func isErr(s string) bool {
 			return false
 		}
 	}
-	return len(s) == 3 && s != "000"
+	return len(s) == 3 && s != errcode.None
 }
 
 // receiptPhone returns the recipient's phone number, which is normally the receipt's

@@ -44,6 +44,7 @@ func TestLanguageAndTimeZone(t *testing.T) {
 		{"find --lang zh_CN.UTF-8", "POST /v1/messages/find", `{}`, "没有符合条件"},
 		{"find --lang zh", "POST /v1/messages/find", `{}`, "没有符合条件"},
 		{"find --refused --lang zh", "POST /v1/messages/refused", `{}`, "没有符合条件"},
+		{"count --lang zh", "POST /v1/messages/count", `{"by":["err"],"groups":[{"key":{"err":"101"},"ended":1,"foreign_errs":1}]}`, "上游短信中心"},
 		{"count --lang zh", "POST /v1/messages/count", `{"by":["err"],"groups":[{"key":{"err":"101"}}]}`, "关机"},
 		{"problems --lang zh", "GET /v1/problems", `{"problems":[{"zh":"无响应"}]}`, "无响应"},
 		{"pauses", "GET /v1/brakes", `{"brakes":[{"at":"2026-11-21T12:16:00Z"}]}`, "12:16:00"},

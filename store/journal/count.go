@@ -35,7 +35,7 @@ func (j *Journal) Count(ctx context.Context, q CountQuery) (_ Counts, err error)
 	}
 	for _, d := range c.days() {
 		err := c.read(ctx, d, func(conn *sqlite3.Conn) error {
-			if err := cmp.Or(j.defineIsFree(conn), conn.Exec("BEGIN")); err != nil { // read all tables from the same snapshot
+			if err := cmp.Or(j.defineIsFree(conn), defineIsForeign(conn), conn.Exec("BEGIN")); err != nil { // read all tables from the same snapshot
 				return err
 			}
 			return cmp.Or(c.addDay(conn, d), conn.Exec("COMMIT"))
@@ -94,8 +94,9 @@ func groupColumn(name string, d Day) (messages, counts string) {
 }
 
 // groupSums holds the fields of Sums as integers, in the same order. The total delivery time is in
-// milliseconds. The failures still include the cancelled messages, and the cost the free ones.
-type groupSums [11]int64
+// milliseconds. The failures still include the cancelled messages, and the cost the free ones. The
+// last value is Group.ForeignErrs.
+type groupSums [12]int64
 
 func (g *groupSums) sums() Sums {
 	return Sums{
@@ -137,6 +138,9 @@ func (c *groupCounter) addDay(conn *sqlite3.Conn, d Day) error {
 	if hides || hidesUnpriced {
 		where, err := c.narrow(conn, d, c.messages(d))
 		return cmp.Or(err, c.addMessages(conn, d, where))
+	}
+	if c.hidesForeignErrs(versions) {
+		mixed = allErrsSQL
 	}
 	if c.free = "err IN (" + free + ")"; mixed == "" {
 		return c.addSums(conn, d)
@@ -186,7 +190,7 @@ func (c *groupCounter) addSums(conn *sqlite3.Conn, d Day) error {
 }
 
 func (c *groupCounter) addCounts(conn *sqlite3.Conn, d Day, where condition) error {
-	what := "accepted, ended, delivered, failed, unknown, segments, cost, handset_ms" + correctionsSQL("failed * (err = '000')", c.free)
+	what := "accepted, ended, delivered, failed, unknown, segments, cost, handset_ms" + correctionsSQL("failed * (err = '000')", c.free, "0")
 	for _, name := range c.by {
 		_, sql := groupColumn(name, d)
 		what += ", " + sql
@@ -196,7 +200,7 @@ func (c *groupCounter) addCounts(conn *sqlite3.Conn, d Day, where condition) err
 
 func (c *groupCounter) addMessages(conn *sqlite3.Conn, d Day, where condition) error {
 	what := "1, ended > 0, state = 'delivered', state = 'failed', state = 'unknown', segments, cost, handset_ms" +
-		correctionsSQL(cancelledSQL, freeMessageSQL)
+		correctionsSQL(cancelledSQL, freeMessageSQL, c.foreignSQL())
 	for _, name := range c.by {
 		sql, _ := groupColumn(name, d)
 		what += ", " + sql
@@ -234,7 +238,7 @@ func (c *groupCounter) result() Counts {
 		for i, n := range c.groups[key] {
 			total[i] += n
 		}
-		g := Group{Key: map[string]string{}, Sums: c.groups[key].sums()}
+		g := Group{Key: map[string]string{}, Sums: c.groups[key].sums(), ForeignErrs: c.groups[key][11]}
 		for _, name := range c.by {
 			g.Key[name], key, _ = strings.Cut(key, keyEnd)
 		}

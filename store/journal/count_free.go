@@ -8,6 +8,7 @@ import (
 	"github.com/ncruces/go-sqlite3"
 
 	"smppbridge/bridge/provider"
+	"smppbridge/store/errcode"
 )
 
 // The day files store the price of every message that a provider accepted, and store a cancelled
@@ -19,7 +20,7 @@ const (
 	cancelledSQL = "(state = 'failed' AND err = '000' AND ending = 4)"
 	// reportedErrSQL selects the messages that a provider accepted and then reported as not
 	// delivered. The err 099 means that no report came.
-	reportedErrSQL = "err > '000' AND err <> '099' AND segments > 0"
+	reportedErrSQL = "err > '000' AND err <> '" + errcode.Uncertain + "' AND segments > 0"
 	undeliveredSQL = reportedErrSQL + " AND state <> 'delivered'"
 )
 
@@ -45,9 +46,9 @@ func (j *Journal) defineIsFree(conn *sqlite3.Conn) error {
 	})
 }
 
-// correctionsSQL returns the expressions for the last three values of groupSums.
-func correctionsSQL(cancelled, free string) string {
-	return ", " + cancelled + ", iif(" + free + ", segments, 0), iif(" + free + ", cost, 0)"
+// correctionsSQL returns the expressions for the last four values of groupSums.
+func correctionsSQL(cancelled, free, foreign string) string {
+	return ", " + cancelled + ", iif(" + free + ", segments, 0), iif(" + free + ", cost, 0), " + foreign
 }
 
 // policyVersions returns the versions under which a day's messages were accepted.

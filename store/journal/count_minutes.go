@@ -109,7 +109,7 @@ func (c *groupCounter) addMinutes(conn *sqlite3.Conn, d Day) error {
 	}
 	what := "messages, messages * (state <> 'waiting' AND state <> 'sent'), messages * (state = 'delivered'), " +
 		"messages * (state = 'failed'), messages * (state = 'unknown'), segments, cost, handset_ms" +
-		correctionsSQL("messages * "+cancelledSQL, c.free)
+		correctionsSQL("messages * "+cancelledSQL, c.free, "0")
 	for _, name := range c.by {
 		sql, _ := groupColumn(name, d)
 		what += ", " + sql

@@ -103,6 +103,8 @@ func (s Sums) Results() int64 { return s.Ended - s.Cancelled }
 type Group struct {
 	Key map[string]string `json:"key"` // the value of each column
 	Sums
+	// ForeignErrs counts the messages whose err is an upstream SMSC's own. Only a count by err has it.
+	ForeignErrs int64 `json:"foreign_errs,omitempty"`
 }
 
 // Counts is the answer to a CountQuery.

@@ -13,6 +13,7 @@ import (
 	"smppbridge/bridge/accept"
 	"smppbridge/bridge/again"
 	"smppbridge/bridge/policy"
+	"smppbridge/bridge/provider"
 	"smppbridge/bridge/state"
 	"smppbridge/smpp"
 	"smppbridge/store"
@@ -259,5 +260,22 @@ func TestResendKeepsNamedParameters(t *testing.T) {
 		if got := r.sentContents(); !slices.Equal(got, []string{"hello", "hello"}) {
 			t.Errorf("sent %q, want hello twice", got)
 		}
+	})
+}
+
+// The policy no longer shows that the route led to an SMSC.
+func TestResendIgnoresAForeignErr(t *testing.T) {
+	inRig(t, func(t *testing.T, r *rig) {
+		n := r.bind("keep", smpp.Transmitter).accepted("hello")
+		pass(time.Second)
+		a, err := r.state.Store.Attempt(r.status(n).Attempt)
+		if err != nil {
+			t.Fatal(err)
+		}
+		report := provider.IncomingReport{OutID: a.OutID, Ending: store.EndUndeliverable, Err: "102", Code: "UNDELIV:102"}
+		if err := r.Report(t.Context(), []provider.IncomingReport{report}); err != nil {
+			t.Fatal(err)
+		}
+		r.wantResend(again.Options{}, "1 map[] map[]", n)
 	})
 }

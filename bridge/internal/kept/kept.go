@@ -17,9 +17,6 @@ import (
 	"smppbridge/store"
 )
 
-// Err is the err of a kept text's receipt.
-const Err = "031"
-
 // PerDay is the number of single texts that an account can keep on one day in China.
 const PerDay = 10_000
 

@@ -12,6 +12,7 @@ import (
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/template"
 	"smppbridge/store"
+	"smppbridge/store/errcode"
 )
 
 // timeSlack is how much two times may differ, in ms, if they come from the same relative time of a client.
@@ -51,7 +52,7 @@ type message struct {
 // MayBeKept reports whether a message has its text, and has failed for want of a template or still can.
 func MayBeKept(m *store.Message, s *store.Status) bool {
 	isWhole := m.KeepText && m.Segment.Total == 0
-	return isWhole && m.TemplateCode == "" && s.Attempt == 0 && (s.State != store.StateFinal || s.Err == kept.Err)
+	return isWhole && m.TemplateCode == "" && s.Attempt == 0 && (s.State != store.StateFinal || s.Err == errcode.Template)
 }
 
 func newMessage(it *store.DueItem) *message {

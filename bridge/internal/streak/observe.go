@@ -6,6 +6,7 @@ import (
 
 	"smppbridge/configs"
 	"smppbridge/store"
+	"smppbridge/store/errcode"
 )
 
 // A fate is what a final state means for the alerts.
@@ -129,46 +130,27 @@ func (c *Counts) ObserveEnd(x store.PhoneResult, calledAt int64, template string
 func (c *Counts) fateOf(x store.PhoneResult, answered bool) fate {
 	policy := c.policy.Load()
 	dryRun := x.Route == configs.RouteDryRun || x.Route == "" && policy.dryAccounts[x.Account]
-	intended := !answered && (x.Ending == store.EndDeleted || x.Err == errOptedOut)
+	cause := errcode.Cause(x.Err, x.Code)
+	intended := !answered && (x.Ending == store.EndDeleted || cause == errcode.OptedOut)
 	expiredHere := !answered && x.Ending == store.EndExpired
-	// A message centre has errs of its own, which tell us no cause.
-	foreignErr := answered && x.Ending != store.EndRejected && policy.smppRoutes[x.Route]
+	// An SMSC's receipt without a usable err gets one of ours, but tells us no cause either.
+	undeliveredBySMSC := answered && x.Ending != store.EndRejected && policy.smppRoutes[x.Route]
 	switch {
 	case dryRun, intended, x.Ending == store.EndUnknown:
 		return leftOut
 	case x.Ending == store.EndDelivered:
 		return delivered
-	case x.Err == "031", x.Err == "032":
+	case errcode.Has(cause, errcode.BlocksTemplate):
 		return templateFault
-	case isRecipientError(x.Err):
+	case errcode.Has(cause, errcode.BlamesRecipient):
 		return recipientError
 	// If other messages get through, the route may have no serious problem.
-	case expiredHere && isRouteError(x.Err) && !c.reports.cameForCallAfter(x.AcceptedAt):
+	case expiredHere && errcode.Has(cause, errcode.FailsRoute) && !c.reports.cameForCallAfter(x.AcceptedAt):
 		return leftOut
 	case expiredHere:
 		return expired
-	case x.Err == "117", x.Err == "119", x.Err == "120", foreignErr:
+	case errcode.Has(cause, errcode.LacksReason), cause == errcode.Foreign, undeliveredBySMSC:
 		return carrierFailure
 	}
 	return otherFailure
-}
-
-const errOptedOut = "107"
-
-// isRecipientError reports whether a receipt's err is about one phone.
-func isRecipientError(err string) bool {
-	switch err {
-	case "033", "038", "039", "040", "043", "101", "102", "103", "104", "105", "106", errOptedOut:
-		return true
-	}
-	return false
-}
-
-// isRouteError reports whether the err of a retried call raises RouteStopped or RouteFails.
-func isRouteError(err string) bool {
-	switch err {
-	case "027", "029", "030", "045", "048", "049", "055", "057", "059", "060", "061", "094", "096", "097":
-		return true
-	}
-	return false
 }

@@ -6,6 +6,7 @@ import (
 	"smppbridge/bridge"
 	"smppbridge/bridge/quality"
 	"smppbridge/store"
+	"smppbridge/store/errcode"
 	"smppbridge/store/journal"
 )
 
@@ -74,7 +75,7 @@ const (
 // IsCancelled reports whether the client or an operator cancelled the message. A message that
 // the carrier deleted has the same message_state, but also has an error code.
 func (m *Message) IsCancelled() bool {
-	return store.Ending(m.Ending) == store.EndDeleted && m.Err <= "000" && m.Code == ""
+	return store.Ending(m.Ending) == store.EndDeleted && m.Err <= errcode.None && m.Code == ""
 }
 
 // These are the values of Message.Repeat.

@@ -6,6 +6,7 @@ import (
 	"smppbridge/bridge/again"
 	"smppbridge/bridge/billing"
 	"smppbridge/store"
+	"smppbridge/store/errcode"
 )
 
 // These are the states of a kept text, as in [again.KeptText]. In the first three, it waits.
@@ -30,11 +31,21 @@ type KeptState struct {
 	Template string `json:"template,omitempty"` // takes the text, or refuses a value
 	Variable string `json:"variable,omitempty"` // has the refused value
 	Err      string `json:"err,omitempty"`      // of the last copy or repeat, which has failed
+	// ForeignErr is true if Err is an upstream SMSC's own.
+	ForeignErr bool `json:"foreign_err,omitempty"`
 }
 
 // KeptStateOf returns the state of a text.
 func KeptStateOf(t *again.KeptText) KeptState {
-	return KeptState{State: t.State, Reason: t.Reason, Template: t.Template, Variable: t.Variable, Err: t.Err}
+	return KeptState{State: t.State, Reason: t.Reason, Template: t.Template, Variable: t.Variable, Err: t.Err, ForeignErr: t.ForeignErr}
+}
+
+// Cause returns the errcode.Cause of the failure.
+func (s KeptState) Cause() string {
+	if s.ForeignErr {
+		return errcode.Foreign
+	}
+	return s.Err
 }
 
 // Waits reports whether the text still needs a person.

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/store/errcode"
 )
 
 // templateAlerts are about templates and signatures.
@@ -26,9 +27,9 @@ var templateAlerts = []*Alert{{
 	Conditions: []*Condition{{
 		// This is a special case of the next condition, which stays whole for members of older releases.
 		Variant: "signature",
-		Value:   increase("bridge_template_results_total", 5, with("error", "032")), Next: "TemplateBlocked.signature",
+		Value:   increase("bridge_template_results_total", 5, with("error", errcode.Signature)), Next: "TemplateBlocked.signature",
 	}, {
-		Value: increase("bridge_template_results_total", 5, with("error", "031|032")),
+		Value: increase("bridge_template_results_total", 5, with("error", errcode.Template+"|"+errcode.Signature)),
 	}, {
 		Variant: "policy",
 		Value:   increase("bridge_unroutable_total", 5), Next: "TemplateBlocked.policy",
@@ -77,7 +78,7 @@ var templateAlerts = []*Alert{{
 	}, {
 		// A carrier can reject a signature that the catalog lists as registered.
 		Variant: "reported",
-		Value:   increase("bridge_failures_total", 15, with("error", "111")), Ends: AfterADay,
+		Value:   increase("bridge_failures_total", 15, with("error", errcode.SignatureUnregistered)), Ends: AfterADay,
 	}},
 	Prometheus: Rule{
 		Expr: `

@@ -13,6 +13,7 @@ import (
 	"smppbridge/cmd/internal/accounterror"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/store"
+	"smppbridge/store/errcode"
 	"smppbridge/store/journal"
 	"smppbridge/store/journal/refused"
 )
@@ -21,89 +22,93 @@ import (
 type advice struct {
 	staff    string // suffix of the key "staff."
 	customer string // suffix of the key "customer.advice."
-	causes   string // separated by spaces
+	causes   []string
 }
 
 // failureAdvice covers the error codes of receipts and the reasons for refusals. Its last row
 // also applies to unknown causes. The manual lists the error codes in the order of these rows.
 var failureAdvice = []advice{
 	// The cause is the phone or its number.
-	{"number", "number", "033 102 bad_number"},
-	{"country", "country", "026 090 number_not_allowed"},
-	{"dead_number", "dead_number", "dead_number"},
-	{"reach", "reach", "101 104"},
-	{"expired", "expired", "117"},
-	{"carrier", "carrier", "103 106 115"},
-	{"minute_limit", "minute_limit", "038"},
-	{"hour_limit", "hour_limit", "039"},
-	{"day_limit", "day_limit", "040 105"},
-	{"opted_out", "opted_out", "107 opted_out"},
-	{"blocked", "blocked", "043"},
+	{"number", "number", []string{errcode.InvalidNumber, errcode.NoSuchNumber, "bad_number"}},
+	{"country", "country", []string{errcode.CountryUnsupported, errcode.NumberNotAllowed, "number_not_allowed"}},
+	{"dead_number", "dead_number", []string{"dead_number"}},
+	{"reach", "reach", []string{errcode.PhoneOff, errcode.Handset}},
+	{"expired", "expired", []string{errcode.Expired}},
+	{"carrier", "carrier", []string{errcode.Subscriber, errcode.CarrierBlocklist, errcode.NoInternational}},
+	{"minute_limit", "minute_limit", []string{errcode.PhoneMinuteLimit}},
+	{"hour_limit", "hour_limit", []string{errcode.PhoneHourLimit}},
+	{"day_limit", "day_limit", []string{errcode.PhoneDayLimit, errcode.CarrierLimit}},
+	{"opted_out", "opted_out", []string{errcode.OptedOut, "opted_out"}},
+	{"blocked", "blocked", []string{errcode.ProviderBlocklist}},
 
 	// The application must act.
-	{"content", "content", "042 050 051 108 109 bad_length"},
-	{"hours", "hours", "095"},
-	{"client", "our_side", "ref_reused bad_coding bad_schedule bad_validity wrong_bind bad_field"},
-	{"list_too_large", "our_side", "list_too_large"},
-	{"pace", "again", "rate"},
-	{"window", "again", "window"},
-	{"repeat", "again", "draining overloaded unavailable"},
+	{"content", "content", []string{errcode.InvalidJSON, errcode.VariableHasURL, errcode.Content, errcode.CarrierKeyword, errcode.CarrierContent, "bad_length"}},
+	{"hours", "hours", []string{errcode.SendingHours}},
+	{"client", "our_side", []string{"ref_reused", "bad_coding", "bad_schedule", "bad_validity", "wrong_bind", "bad_field"}},
+	{"list_too_large", "our_side", []string{"list_too_large"}},
+	{"pace", "again", []string{"rate"}},
+	{"window", "again", []string{"window"}},
+	{"repeat", "again", []string{"draining", "overloaded", "unavailable"}},
 
 	// An operator must act.
-	{"no_template", "content", "no_template"},
-	{"approval", "our_side", "031 032 template_withdrawn"},
-	{"attribute", "content", "037 044"},
-	{"variables", "our_side", "035"},
-	{"test_signature", "our_side", "058"},
-	{"registration", "our_side", "110 111"},
-	{"sender", "our_side", "053"},
-	{"route.balance", "our_side", "027 045"},
-	{"route.limit", "our_side", "048 049"},
-	{"route.account", "our_side", "029 030 057"},
-	{"route.key", "our_side", "055 060"},
-	{"route.address", "our_side", "059"},
-	{"route.clock", "our_side", "061"},
-	{"route.filter", "our_side", "094"},
-	{"route.call", "investigate", "036"},
-	{"batch", "our_side", "034"},
-	{"quota", "quota", "daily_quota budget"},
-	{"cap", "quota", "cap"},
-	{"paused", "paused", "account_paused template_paused prefix_paused"},
-	{"account_removed", "our_side", "account_removed"},
-	{"dry_run", "dry_run", "dry_run"},
+	{"no_template", "content", []string{"no_template"}},
+	{"approval", "our_side", []string{errcode.Template, errcode.Signature, "template_withdrawn"}},
+	{"attribute", "content", []string{errcode.VariableInvalid, errcode.TooLong}},
+	{"variables", "our_side", []string{errcode.VariableMissing}},
+	{"test_signature", "our_side", []string{errcode.TestMode}},
+	{"registration", "our_side", []string{errcode.SignatureBlocked, errcode.SignatureUnregistered}},
+	{"sender", "our_side", []string{errcode.Sender}},
+	{"route.balance", "our_side", []string{errcode.AccountSuspended, errcode.Balance}},
+	{"route.limit", "our_side", []string{errcode.AccountDayLimit, errcode.AccountMonthLimit}},
+	{"route.account", "our_side", []string{errcode.AccountMissing, errcode.AccountFrozen, errcode.NotActivated}},
+	{"route.key", "our_side", []string{errcode.Permission, errcode.Credentials}},
+	{"route.address", "our_side", []string{errcode.NodeAddress}},
+	{"route.clock", "our_side", []string{errcode.Clock}},
+	{"route.filter", "our_side", []string{errcode.ProxyBlocked}},
+	{"route.call", "investigate", []string{errcode.Parameter}},
+	{"batch", "our_side", []string{errcode.TooManyNumbers}},
+	{"quota", "quota", []string{"daily_quota", "budget"}},
+	{"cap", "quota", []string{"cap"}},
+	{"paused", "paused", []string{"account_paused", "template_paused", "prefix_paused"}},
+	{"account_removed", "our_side", []string{"account_removed"}},
+	{"dry_run", "dry_run", []string{"dry_run"}},
 
 	// Nobody must act, or the cause must be found first.
-	{"temporary", "again", "021 022 024 096 097 098 112"},
-	{"superseded", "superseded", "093"},
-	{"cancelled", "cancelled", "cancelled"},
-	{"repeated_number", "tell_us", "repeated_number"},
-	{"send_failed", "investigate", "send_failed"},
-	{"unknown", "tell_us", "062 099 118 unknown"},
-	{"other", "investigate", "113 116 119 120 199"},
+	{"temporary", "again", []string{
+		errcode.ProviderInternal, errcode.ProviderUnknown, errcode.ProviderGateway,
+		errcode.Throttled, errcode.Unreachable, errcode.NotCalled, errcode.ChannelClosed,
+	}},
+	{"superseded", "superseded", []string{errcode.Superseded}},
+	{"cancelled", "cancelled", []string{"cancelled"}},
+	{"repeated_number", "tell_us", []string{"repeated_number"}},
+	{"send_failed", "investigate", []string{"send_failed"}},
+	{"unknown", "tell_us", []string{errcode.NonceReused, errcode.Uncertain, errcode.NoReport, "unknown"}},
+	{"foreign", "investigate", []string{errcode.Foreign}},
+	{"other", "investigate", []string{errcode.NoChannel, errcode.CarrierUnknown, errcode.CarrierCode, errcode.CarrierState, errcode.Other}},
 }
 
 // waitAdvice covers the reasons why a message waits. A message can have several reasons, so the
 // rows that need an operator come first. The last row also applies to unknown reasons.
 var waitAdvice = []advice{
-	{"paused", "stopped", "account_paused template_paused prefix_paused route_paused"},
-	{"quota", "stopped", "budget"},
-	{"approval", "stopped", "template_missing signature_missing"},
-	{"problems", "stopped", "sending_paused circuit_open policy leader_unknown state_check"},
-	{"parts", "automatic", "parts"},
-	{"wait", "hours", "hours"},
-	{"wait", "schedule", "schedule"},
-	{"wait_limit", "phone_limit", "phone_limit"},
-	{"temporary", "automatic", "retry queue"},
+	{"paused", "stopped", []string{"account_paused", "template_paused", "prefix_paused", "route_paused"}},
+	{"quota", "stopped", []string{"budget"}},
+	{"approval", "stopped", []string{"template_missing", "signature_missing"}},
+	{"problems", "stopped", []string{"sending_paused", "circuit_open", "policy", "leader_unknown", "state_check"}},
+	{"parts", "automatic", []string{"parts"}},
+	{"wait", "hours", []string{"hours"}},
+	{"wait", "schedule", []string{"schedule"}},
+	{"wait_limit", "phone_limit", []string{"phone_limit"}},
+	{"temporary", "automatic", []string{"retry", "queue"}},
 }
 
 // testAdvice replaces the next steps that involve a customer, because a test message has none. Its
 // causes are values of advice.staff.
 var testAdvice = []advice{
-	{staff: "test.delivered", causes: "delivered"},
-	{staff: "test.unreported", causes: "sent sent_late unconfirmed unknown"},
-	{staff: "test.number", causes: "number dead_number"},
-	{staff: "test.phone", causes: "reach carrier opted_out opted_out_remotely blocked expired"},
-	{staff: "test.again", causes: "fixed superseded expired_paused"},
+	{staff: "test.delivered", causes: []string{"delivered"}},
+	{staff: "test.unreported", causes: []string{"sent", "sent_late", "unconfirmed", "unknown"}},
+	{staff: "test.number", causes: []string{"number", "dead_number"}},
+	{staff: "test.phone", causes: []string{"reach", "carrier", "opted_out", "opted_out_remotely", "blocked", "expired"}},
+	{staff: "test.again", causes: []string{"fixed", "superseded", "expired_paused"}},
 }
 
 func (a advice) forTest() advice {
@@ -115,13 +120,13 @@ func (a advice) forTest() advice {
 
 // TestCure says what to do after a test message has failed with the error code of a receipt.
 func (l *Language) TestCure(err string) string {
-	if err == errUnregistered {
+	if err == errcode.SignatureUnregistered {
 		return l.Text("next.SignatureUnregistered")
 	}
 	return l.Text("staff." + findAdvice(failureAdvice, err).forTest().staff)
 }
 
-func (a advice) covers(cause string) bool { return slices.Contains(strings.Fields(a.causes), cause) }
+func (a advice) covers(cause string) bool { return slices.Contains(a.causes, cause) }
 
 // blamesRoute reports whether the cause may lie between the node and the provider's account. A wait
 // for a retry looks temporary, whatever its cause.
@@ -158,9 +163,9 @@ func adviceForState(m journal.Record, live adminapi.Message, now time.Time) advi
 		return findAdvice(failureAdvice, "dry_run")
 	case m.State == journal.StateUnknown:
 		return findAdvice(failureAdvice, "unknown")
-	case m.State == journal.StateFailed && FailureOf(m) == errExpired:
+	case m.State == journal.StateFailed && FailureOf(m) == errcode.Expired:
 		return adviceForExpiry(m, live)
-	case m.State == journal.StateFailed && m.Err == errOptedOut && m.Code != "": // The bridge's own list sets no code.
+	case m.State == journal.StateFailed && FailureOf(m) == errcode.OptedOut && m.Code != "": // The bridge's own list sets no code.
 		return advice{staff: "opted_out_remotely", customer: "opted_out"}
 	case m.State == journal.StateFailed:
 		return findAdvice(failureAdvice, FailureOf(m))
@@ -192,7 +197,7 @@ func adviceForExpiry(m journal.Record, live adminapi.Message) advice {
 	case m.Route == "":
 		return advice{staff: "expired_unsent", customer: "expired_unsent"}
 	}
-	return findAdvice(failureAdvice, errExpired)
+	return findAdvice(failureAdvice, errcode.Expired)
 }
 
 func adviceForWaits(live bridge.Where) advice {

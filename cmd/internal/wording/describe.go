@@ -11,6 +11,7 @@ import (
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/configs"
 	"smppbridge/store"
+	"smppbridge/store/errcode"
 	"smppbridge/store/journal"
 )
 
@@ -22,17 +23,17 @@ func english() *Language { return Languages()[English] }
 // returns a clause, which is "" if there is no error.
 func Meaning(errCode, reason string) string {
 	l := english()
-	known := errCode > "000" && l.ErrText(errCode) != errCode
+	known := errCode > errcode.None && l.ErrText(errCode) != errCode
 	switch {
 	case reason == store.CodeNotNeeded:
 		return "the other SMS with the same code was delivered or cancelled"
-	case reason == "cancelled":
+	case reason == "cancelled" && errCode != errcode.Foreign:
 		return "the client or an operator cancelled the message"
 	case known:
 		return l.failureClause(journal.Record{Err: errCode, Reason: reason})
 	case reason == "expired":
-		return l.ErrClause(errExpired)
-	case errCode == "" || errCode == "000":
+		return l.ErrClause(errcode.Expired)
+	case errCode == "" || errCode == errcode.None:
 		return ""
 	}
 	return "the policy or another message centre defines this err"
@@ -83,8 +84,9 @@ func ending(m *adminapi.Message) string {
 	default:
 		verb = "has an unknown outcome"
 	}
+	cause := errcode.Cause(m.Err, m.Code)
 	codes := list(labelled("err", m.Err), m.Code)
-	return fmt.Sprintf("%s: %s (%s).", verb, cmp.Or(Meaning(m.Err, reason), "no reason was given"), cmp.Or(codes, "no code"))
+	return fmt.Sprintf("%s: %s (%s).", verb, cmp.Or(Meaning(cause, reason), "no reason was given"), cmp.Or(codes, "no code"))
 }
 
 // Step formats the details of a journal event. It omits the event's time and name.
@@ -96,7 +98,7 @@ func Step(e *journal.Event) string {
 	if state == store.StateAccepted.String() { // This word would suggest a new submit.
 		state = journal.StateWaiting
 	}
-	if e.Err != "000" {
+	if e.Err != errcode.None {
 		errCode = e.Err
 	}
 	if e.Segments > 1 {
@@ -131,7 +133,7 @@ func (l *Language) StepCells(m *adminapi.Message, e *journal.Event) (name, detai
 		name = l.Word("step.dry_run."+e.Step, name)
 	}
 	var errCode, segments string
-	if e.Err != "000" {
+	if e.Err != errcode.None {
 		errCode = e.Err
 	}
 	if e.Segments > 1 {

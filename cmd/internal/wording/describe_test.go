@@ -1,8 +1,6 @@
 package wording
 
 import (
-	"os"
-	"regexp"
 	"strings"
 	"testing"
 
@@ -11,21 +9,6 @@ import (
 	"smppbridge/configs"
 	"smppbridge/store"
 )
-
-func TestEveryBuiltInErrHasAMeaning(t *testing.T) {
-	for _, file := range []string{"aliyun/table.go", "aliyun/report.go", "upstream/outcome.go", "policy/validity.go"} {
-		source, err := os.ReadFile("../../../bridge/" + file)
-		found := regexp.MustCompile(`"(\d{3})"`).FindAllStringSubmatch(string(source), -1)
-		if len(found) == 0 {
-			t.Fatalf("%s has no err values; read error: %v", file, err)
-		}
-		for _, m := range found {
-			if m[1] != "000" && english().ErrText(m[1]) == m[1] {
-				t.Errorf("words/outcomes.yaml lacks err %s, which %s uses", m[1], file)
-			}
-		}
-	}
-}
 
 func TestEveryChangeHasAMeaning(t *testing.T) {
 	for r := store.Reason(1); r.String() != ""; r++ {

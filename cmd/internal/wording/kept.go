@@ -22,7 +22,7 @@ func (l *Language) KeptCause(s adminapi.KeptState) string {
 	case s.State == adminapi.KeptNeedsTemplate:
 		return l.Text("kept.cause."+s.Reason, s.Template, s.Variable)
 	case s.State == adminapi.KeptCanBeSent && s.Err != "":
-		return l.Text("kept.cause.failed", l.ErrClause(s.Err), s.Err)
+		return l.Text("kept.cause.failed", l.ErrClause(s.Cause()), s.Err)
 	case s.State == adminapi.KeptCanBeSent:
 		return l.Text("kept.cause.has_template", s.Template)
 	}
@@ -34,9 +34,10 @@ func (l *Language) KeptStep(s adminapi.KeptState) string {
 	if s.State != adminapi.KeptCanBeSent || s.Err == "" {
 		return l.Word("kept.next."+s.State, "")
 	}
+	cause := s.Cause()
 	// Other advice is for support staff, and may ask for a new message.
-	if a := findAdvice(failureAdvice, s.Err); a.customer == "our_side" || a.customer == "content" {
-		return l.Text("kept.next.after", l.StepFor(s.Err))
+	if a := findAdvice(failureAdvice, cause); a.customer == "our_side" || a.customer == "content" {
+		return l.Text("kept.next.after", l.StepFor(cause))
 	}
 	return l.Text("kept.next.again")
 }

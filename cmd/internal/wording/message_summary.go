@@ -9,6 +9,7 @@ import (
 	"smppbridge/bridge/ref"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/store"
+	"smppbridge/store/errcode"
 	"smppbridge/store/journal"
 )
 
@@ -65,7 +66,7 @@ func (l *Language) Summarize(m journal.Record, live adminapi.Message, now time.T
 	for _, reason := range live.PauseReasons {
 		s.Details = append(s.Details, l.Text("message.pause_reason", reason))
 	}
-	if m.State == journal.StateWaiting && live.Err > "000" {
+	if m.State == journal.StateWaiting && live.Err > errcode.None {
 		s.Details = append(s.Details, l.Text("message.last_error", l.ErrClause(live.Err)))
 	}
 	if len(live.SameID) > 0 {

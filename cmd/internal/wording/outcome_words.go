@@ -2,37 +2,63 @@ package wording
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 	"unicode"
 	"unicode/utf8"
 
 	"smppbridge/configs"
+	"smppbridge/store/errcode"
 	"smppbridge/store/journal"
 )
 
-const (
-	errOptedOut     = "107"
-	errUnregistered = "111"
-	errExpired      = "117"
-)
-
-// ErrCodes returns the built-in error codes, in any order.
-func (l *Language) ErrCodes() (codes []string) {
-	for key := range l.words {
-		if code, ok := strings.CutPrefix(key, "err."); ok && len(code) == 3 && code != "000" {
-			codes = append(codes, code)
-		}
-	}
-	return codes
+// ErrCodes returns the built-in error codes of failures, in ascending order.
+func (l *Language) ErrCodes() []string {
+	return slices.DeleteFunc(errcode.All(), func(err string) bool { return err == errcode.None })
 }
 
-// ErrText explains the error code in a receipt's "err" field. If the code is unknown, ErrText
+// ErrText explains a result of errcode.Cause or FailureOf. If the code is unknown, ErrText
 // returns the code itself.
-func (l *Language) ErrText(code string) string { return l.Word("err."+cmp.Or(code, "000"), code) }
+func (l *Language) ErrText(code string) string {
+	return l.Word("err."+cmp.Or(code, errcode.None), code)
+}
 
 // ErrClause is like ErrText, but for use after a colon.
 func (l *Language) ErrClause(code string) string {
-	return cmp.Or(clause(l.Word("err."+cmp.Or(code, "000"), "")), code)
+	return cmp.Or(clause(l.Word("err."+cmp.Or(code, errcode.None), "")), code)
+}
+
+// An ErrCount counts the messages that have ended with one err.
+type ErrCount struct {
+	Err     string
+	All     int64
+	Foreign int64 // those whose err is an upstream SMSC's own
+}
+
+// ErrCountOf returns the ErrCount of a group of messages that were counted by err.
+func ErrCountOf(g journal.Group) ErrCount {
+	return ErrCount{Err: g.Key["err"], All: g.Ended, Foreign: g.ForeignErrs}
+}
+
+// Meaning is like the function [Meaning], for all the messages.
+func (c ErrCount) Meaning(reason string) string {
+	return c.Explain(english(), func(cause string) string { return Meaning(cause, reason) })
+}
+
+// Reason is like [Language.Reason], for all the messages.
+func (c ErrCount) Reason(l *Language, reason string) string {
+	return c.Explain(l, func(cause string) string { return l.Reason(cause, reason) })
+}
+
+// Explain returns the text for the messages' cause. If only some errs are foreign, it says how many.
+func (c ErrCount) Explain(l *Language, textOf func(cause string) string) string {
+	switch c.Foreign {
+	case 0:
+		return textOf(c.Err)
+	case c.All:
+		return textOf(errcode.Foreign)
+	}
+	return l.Text("messages.partly_foreign", textOf(c.Err), c.Foreign)
 }
 
 // clause lowercases the first letter of a sentence, unless the sentence begins with a name.
@@ -49,21 +75,21 @@ func clause(sentence string) string {
 func FailureOf(m journal.Record) string {
 	// Report a cancellation only if there is no error code. An error code means that the
 	// carrier deleted the message.
-	if m.Reason == "cancelled" && m.Err <= "000" {
+	if m.Reason == "cancelled" && m.Err <= errcode.None {
 		return m.Reason
 	}
-	if m.Reason == "expired" && m.Err <= "000" {
-		return errExpired
+	if m.Reason == "expired" && m.Err <= errcode.None {
+		return errcode.Expired
 	}
-	return m.Err
+	return errcode.Cause(m.Err, m.Code)
 }
 
 // failureClause explains why a message was not delivered, for use after a colon. For an expired
 // message, it names both the expiry and the last error.
 func (l *Language) failureClause(m journal.Record) string {
 	code := FailureOf(m)
-	if m.Reason == "expired" && code != errExpired {
-		return l.Text("messages.after_error", l.ErrClause(errExpired), l.ErrClause(code))
+	if m.Reason == "expired" && code != errcode.Expired {
+		return l.Text("messages.after_error", l.ErrClause(errcode.Expired), l.ErrClause(code))
 	}
 	return l.ErrClause(code)
 }

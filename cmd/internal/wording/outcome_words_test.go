@@ -4,9 +4,12 @@ import (
 	"os"
 	"regexp"
 	"slices"
+	"strings"
 	"testing"
 
+	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/store"
+	"smppbridge/store/errcode"
 )
 
 func TestWordsCoverStatesErrsAndSteps(t *testing.T) {
@@ -21,7 +24,7 @@ func TestWordsCoverStatesErrsAndSteps(t *testing.T) {
 		need("step.change.", store.Reason(i).String())
 		need("step.receipt.", store.ReceiptResult(i).String())
 	}
-	for _, code := range english().ErrCodes() {
+	for _, code := range append(errcode.All(), errcode.Foreign) {
 		need("err.", code)
 	}
 	for _, a := range slices.Concat(failureAdvice, waitAdvice) {
@@ -49,5 +52,12 @@ func TestWordsCoverStatesErrsAndSteps(t *testing.T) {
 				t.Errorf("waitAdvice lacks the reason %s", name[1])
 			}
 		}
+	}
+}
+
+func TestKeptTextWithAForeignErr(t *testing.T) {
+	s := adminapi.KeptState{State: adminapi.KeptCanBeSent, Err: "031", ForeignErr: true}
+	if got := english().KeptCause(s) + english().KeptStep(s); !strings.Contains(got, "SMSC") || strings.Contains(got, "template") {
+		t.Errorf("explanation = %q, want one that names the SMSC and no template", got)
 	}
 }

@@ -1,8 +1,9 @@
 package wording
 
 import (
-	"slices"
 	"strings"
+
+	"smppbridge/store/errcode"
 )
 
 // An ErrGroup holds the error codes of receipts that have the same next step.
@@ -17,19 +18,19 @@ type ErrMeaning struct{ Err, Meaning string }
 // ErrGroups groups all error codes of receipts by their next step. The code for an opt-out is in two
 // groups, because its step depends on who holds the opt-out.
 func (l *Language) ErrGroups() (groups []ErrGroup) {
-	codes := slices.Sorted(slices.Values(l.ErrCodes()))
+	codes := l.ErrCodes()
 	for _, a := range failureAdvice {
 		var errs []ErrMeaning
 		for _, code := range codes {
-			if findAdvice(failureAdvice, code) == a {
+			if a.covers(code) {
 				errs = append(errs, ErrMeaning{code, l.ErrText(code)})
 			}
 		}
 		if len(errs) > 0 {
 			groups = append(groups, ErrGroup{errs, l.StepFor(errs[0].Err)})
 		}
-		if a.covers(errOptedOut) {
-			remote := ErrMeaning{errOptedOut, l.Text("manual.with_code", l.ErrText(errOptedOut))}
+		if a.covers(errcode.OptedOut) {
+			remote := ErrMeaning{errcode.OptedOut, l.Text("manual.with_code", l.ErrText(errcode.OptedOut))}
 			groups = append(groups, ErrGroup{[]ErrMeaning{remote}, l.Text("staff.opted_out_remotely")})
 		}
 	}

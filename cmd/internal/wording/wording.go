@@ -6,6 +6,7 @@ import (
 
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/store"
+	"smppbridge/store/errcode"
 	"smppbridge/store/journal"
 	"smppbridge/store/journal/refused"
 )
@@ -41,18 +42,18 @@ func (l *Language) TimeSinceSending(m adminapi.Message, now time.Time) string {
 	return l.Text("smppctl.sent_ago", l.Duration(now.Sub(sentAt(journal.Record{Steps: m.Steps}, m))))
 }
 
-// Reason explains why a message was not delivered. Its arguments are the fields Err and Reason
-// of a journal.Record.
+// Reason explains why a message was not delivered. Its arguments are the errcode.Cause and the
+// Reason of a journal.Record.
 func (l *Language) Reason(errCode, reason string) string {
 	switch {
 	case reason == store.CodeNotNeeded:
 		return l.Text("message.not_needed")
 	case reason != "expired":
 		return l.ErrText(FailureOf(journal.Record{Err: errCode, Reason: reason}))
-	case errCode <= "000" || errCode == errExpired:
-		return l.ErrText(errExpired)
+	case errCode <= errcode.None || errCode == errcode.Expired:
+		return l.ErrText(errcode.Expired)
 	}
-	return l.Text("messages.after_error", l.ErrText(errExpired), l.ErrClause(errCode))
+	return l.Text("messages.after_error", l.ErrText(errcode.Expired), l.ErrClause(errCode))
 }
 
 // RefusalNote describes the latest refused submit to a phone. The accepted messages to that phone

@@ -61,6 +61,7 @@ staff.sent_late: ["The report is late. Do not resend. If the message has not arr
 staff.unconfirmed: ["Do not resend while the bridge checks with the provider. If nothing has arrived 2 minutes after the call, the customer can request a new message. See smppctl uncertain.", "网关正在向服务商核实，请勿重发。调用 2 分钟后仍未收到，客户可重新获取。参见 smppctl uncertain。"]
 staff.delivered: ["None, unless the customer cannot find the message. Then check the phone number and the phone's spam folder, and give the provider's support the BizId.", "通常无需处理。如果客户找不到短信，请核对手机号、检查手机的拦截记录，并将 BizId 提供给服务商查询。"]
 staff.fixed: ["The cause seems to be over. The customer can request a new message.", "问题可能已排除，客户可重新获取。"]
+staff.foreign: ["Ask the upstream SMSC's operator what this err means. The manual's list of errs does not apply to it.", "请向上游短信中心咨询该错误码的含义，手册中的错误码列表对它不适用。"]
 staff.other: ["Give the provider's support the error code and the BizId or RequestId.", "请将返回码以及 BizId 或 RequestId 提供给服务商查询。"]
 
 # These steps apply only to waiting messages.

@@ -74,6 +74,7 @@ err.118: ["The carrier has not reported a result", "运营商未返回状态报�
 err.119: ["The carrier reported an error code of its own", "运营商返回了自定义错误码"]
 err.120: ["The carrier reported a state without a reason", "运营商未给出原因"]
 err.199: ["The provider returned a code that the bridge does not know", "服务商返回了未知错误码"]
+err.foreign: ["The upstream SMSC or its carrier reported its own error code", "上游短信中心或其运营商返回了自己的错误码"]
 err.cancelled: ["The client or an operator cancelled it", "已被客户端或操作员撤销"]
 
 # The reasons why a message is not sent yet.

@@ -3,12 +3,14 @@ package console
 import (
 	"net/http"
 	"net/url"
+	"slices"
 	"time"
 
 	"smppbridge/bridge/refusal"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/alerts"
 	"smppbridge/cmd/internal/refusals"
+	"smppbridge/store/errcode"
 	"smppbridge/store/journal"
 )
 
@@ -140,10 +142,11 @@ func (r *request) refusalList(g refusals.Group) cure {
 // unregisteredMessages links to the recent messages with err 111, unless there are surely none.
 func (r *request) unregisteredMessages() []link {
 	const days = 4 // The warning lasts a day, and a delivery report can take three.
-	f := journal.Filter{State: journal.StateFailed, Err: "111", Since: journal.DayOf(r.now).Start().AddDate(0, 0, -days)}
+	f := journal.Filter{State: journal.StateFailed, Err: errcode.SignatureUnregistered, Since: journal.DayOf(r.now).Start().AddDate(0, 0, -days)}
 	// Unlike sharedCounts, this always caches, and a slow result does not mark the node as busy.
-	counts, err := adminapi.CountMessages.Call(r.Context(), shared{r, everyMinute}, journal.CountQuery{Filter: f}, nil)
-	if err == nil && counts.Total.Failed == 0 {
+	counts, err := adminapi.CountMessages.Call(r.Context(), shared{r, everyMinute}, journal.CountQuery{Filter: f, By: []string{"err"}}, nil)
+	hasOurs := func(g journal.Group) bool { return g.Failed > g.ForeignErrs }
+	if err == nil && !slices.ContainsFunc(counts.Groups, hasOurs) {
 		return nil
 	}
 	return []link{{r.t("cure.failed"), messagesURL(f), true}}

@@ -11,6 +11,7 @@ import (
 	"smppbridge/bridge/ref"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/wording"
+	"smppbridge/store/errcode"
 	"smppbridge/store/journal"
 )
 
@@ -67,7 +68,7 @@ func messagePage(r *request) error {
 	v.TemplateName = templateName(approvals[v.Template])
 	t, err := adminapi.GetTemplate.Call(r.Context(), shared{r, statusInterval}, adminapi.Empty{}, nil, cmp.Or(v.Template, "-"))
 	v.TemplateGone = statusOf(err) == http.StatusNotFound
-	r.suggestReplacement(&v.Verdict, v.Err, v.Sign)
+	r.suggestReplacement(&v.Verdict, errcode.Cause(v.Err, v.Code), v.Sign)
 	if v.KeepsTexts = r.console.cfg.Texts; live.Kept != nil {
 		v.addKept(r, live.Kept)
 	} else {

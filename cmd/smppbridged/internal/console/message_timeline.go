@@ -7,6 +7,7 @@ import (
 
 	"smppbridge/cmd/internal/wording"
 	"smppbridge/store"
+	"smppbridge/store/errcode"
 	"smppbridge/store/journal"
 )
 
@@ -29,6 +30,9 @@ type timelineEntry struct {
 	WaitsLong    bool   // the next attempt is that much later
 	Attempt      int
 }
+
+// Cause returns the step's err, unless that is an upstream SMSC's own.
+func (e timelineEntry) Cause() string { return errcode.Cause(e.Err, e.Code) }
 
 // timeSpans lays out the bar that shows where a message spent its time.
 func timeSpans(r *request, m journal.Record) (bar []timeSpan) {

@@ -11,6 +11,7 @@ import (
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/wording"
 	"smppbridge/configs"
+	"smppbridge/store/errcode"
 	"smppbridge/store/journal"
 	"smppbridge/store/journal/refused"
 )
@@ -43,6 +44,8 @@ type filterForm struct {
 	From, Until  string
 	States, Errs []string
 	Chips        []filterChip
+
+	ErrIsForeign bool // some of the messages have the selected err from an upstream SMSC
 }
 
 // A filterChip is a small label that shows an active search condition. Chips are used for
@@ -80,7 +83,11 @@ func (v *messagesView) load(r *request, f journal.Filter) error {
 		return err
 	}
 	f.Since = found.Since
-	counts, err := adminapi.CountMessages.Call(r.Context(), r, journal.CountQuery{Filter: f}, nil)
+	countQuery := journal.CountQuery{Filter: f}
+	if f.Err != "" {
+		countQuery.By = []string{"err"} // The groups tell whose err it is.
+	}
+	counts, err := adminapi.CountMessages.Call(r.Context(), r, countQuery, nil)
 	if err != nil {
 		return err
 	}
@@ -97,11 +104,13 @@ func (v *messagesView) load(r *request, f journal.Filter) error {
 	if found.Next == "" && r.FormValue("after") == "" && f.ID != "" { // A count does not know whose receipts have decimal ids.
 		count = int64(len(found.Messages))
 	}
-	v.Heading, v.Period = messagesHeading(r, f, count, phone), searchedPeriod(r, found, f.Before)
+	errs := errCountIn(counts, f.Err)
+	v.Heading, v.Period = messagesHeading(r, f, count, phone, errs), searchedPeriod(r, found, f.Before)
 	if counts.Total.Accepted == 0 && len(found.Missing) > 0 {
 		v.Heading = r.t("messages.none_missing")
 	}
 	v.Form, v.States = newFilterForm(r, f, phone), stateLinks(f, counts.Total)
+	v.Form.ErrIsForeign = errs.Foreign > 0
 	v.addActions(r, f, counts)
 	if found.Next != "" {
 		v.OlderURL = messagesURL(f) + "&after=" + url.QueryEscape(found.Next)
@@ -125,7 +134,7 @@ func (v *messagesView) addActions(r *request, f journal.Filter, counts journal.C
 	}
 }
 
-func messagesHeading(r *request, f journal.Filter, count int64, phone string) string {
+func messagesHeading(r *request, f journal.Filter, count int64, phone string, errs wording.ErrCount) string {
 	heading := r.t("messages.count", count)
 	if phone != "" {
 		heading = r.t("messages.count_to", count, phone)
@@ -133,8 +142,8 @@ func messagesHeading(r *request, f journal.Filter, count int64, phone string) st
 	if f.State != "" {
 		heading = r.t("messages.in_state", heading, r.words.Word("state."+f.State, f.State))
 	}
-	if f.Err > "000" {
-		heading = r.t("messages.because", heading, r.words.ErrClause(f.Err))
+	if f.Err > errcode.None {
+		heading = r.t("messages.because", heading, errs.Explain(r.words, r.words.ErrClause))
 	}
 	return heading
 }

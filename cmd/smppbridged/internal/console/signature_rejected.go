@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/store/errcode"
 	"smppbridge/store/journal"
 )
 
@@ -23,11 +24,11 @@ func (r *request) rejectedSignature(p problemRow) (name string, isRejected bool)
 	if p.Alert == nil || p.Alert.Name != "TemplateBlocked" { // A row of refusals has no alert.
 		return "", false
 	}
-	ofSignature := r.rejectionsDuring(p, "032", maxRejections)
+	ofSignature := r.rejectionsDuring(p, errcode.Signature)
 	if len(ofSignature) == 0 {
 		return "", false
 	}
-	ofTemplate := r.rejectionsDuring(p, "031", 1)
+	ofTemplate := r.rejectionsDuring(p, errcode.Template)
 	if len(ofTemplate) > 0 && ofTemplate[0].EndedAt.After(ofSignature[0].EndedAt) {
 		return "", false
 	}
@@ -42,11 +43,12 @@ func (r *request) rejectedSignature(p problemRow) (name string, isRejected bool)
 
 // rejectionsDuring returns the newest messages of a template's problem that have the given err.
 // It returns none if the journal cannot answer.
-func (r *request) rejectionsDuring(p problemRow, err string, limit int) (list []journal.Record) {
+func (r *request) rejectionsDuring(p problemRow, err string) (list []journal.Record) {
 	f := journal.Filter{Template: p.Object, Err: err, Since: journal.DayOf(p.Since).Start().AddDate(0, 0, -rejectedWithinDays)}
-	found, _ := adminapi.FindMessages.Call(r.Context(), shared{r, statusInterval}, journal.Query{Filter: f, Limit: limit}, nil)
+	found, _ := adminapi.FindMessages.Call(r.Context(), shared{r, statusInterval}, journal.Query{Filter: f, Limit: maxRejections}, nil)
 	for _, m := range found.Messages {
-		if m.EndedAt.After(p.Since.Add(-alarmLag)) {
+		isOurs := errcode.Cause(m.Err, m.Code) == err
+		if isOurs && m.EndedAt.After(p.Since.Add(-alarmLag)) {
 			list = append(list, m)
 		}
 	}

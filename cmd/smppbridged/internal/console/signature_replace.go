@@ -2,9 +2,9 @@ package console
 
 import (
 	"net/url"
-	"slices"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/store/errcode"
 )
 
 const replaceSignatureURL = "/signatures/replace"
@@ -17,12 +17,9 @@ func (r *request) signatureReplacementLink(sign string) link {
 	return link{r.t("replace.named", sign), signatureReplacementURL(sign), r.mayOpen(replaceSignatureURL)}
 }
 
-// signatureErrs are the error codes of receipts for a signature that a provider or a carrier rejects.
-var signatureErrs = []string{"032", "110", "111"}
-
 // suggestReplacement leads from a message that has failed because of its signature to the form.
-func (r *request) suggestReplacement(v *verdict, err, sign string) {
-	if slices.Contains(signatureErrs, err) {
+func (r *request) suggestReplacement(v *verdict, cause, sign string) {
+	if errcode.Has(cause, errcode.BlamesSignature) {
 		r.suggest(v, "replace.label", signatureReplacementURL(sign))
 		v.Quiet = true // An approval or a registration may be enough.
 	}

@@ -11,6 +11,7 @@ import (
 	"smppbridge/cmd/internal/alerts"
 	"smppbridge/cmd/internal/refusals"
 	"smppbridge/cmd/internal/wording"
+	"smppbridge/store/errcode"
 	"smppbridge/store/journal/refused"
 )
 
@@ -102,7 +103,7 @@ func (r *request) withUnknownCause(p problemRow) problemRow {
 
 // suggestExplain names both likely causes if a message has failed without matching a template.
 func (v *messageView) suggestExplain(r *request) {
-	if v.Err == errNoTemplate && v.Template == "" {
+	if errcode.Cause(v.Err, v.Code) == errcode.Template && v.Template == "" {
 		v.Verdict.Detail = r.t("unfit.unknown")
 		r.suggest(&v.Verdict, "variables.try", explainURL(v.Account))
 	}

@@ -9,6 +9,7 @@ import (
 	"smppbridge/cmd/internal/alerts"
 	"smppbridge/cmd/internal/wording"
 	"smppbridge/configs"
+	"smppbridge/store/errcode"
 	"smppbridge/store/journal"
 )
 
@@ -139,7 +140,7 @@ func (r *request) traffic(p period, f journal.Filter) traffic {
 		addStates(&barOf(g).Sums, g.Sums)
 		failed[g.Key["err"]] += g.Failed
 	}
-	if failed[errNoTemplate] > 0 {
+	if failed[errcode.Template] > 0 {
 		t.noTemplate = r.noTemplateNotes(t.tally)
 	}
 	t.Figures = r.trafficFigures(t, x, bars)
@@ -150,7 +151,7 @@ func (r *request) traffic(p period, f journal.Filter) traffic {
 		own := tally{Filter: f, Sums: journal.Sums{Failed: n}}
 		own.Filter.Err = code
 		t.Reasons = append(t.Reasons, reasonRow{
-			Text: r.words.ErrText(code), Err: code, Outcome: r.t("traffic.failed"), Lost: true, count: n,
+			Text: errCountIn(counts, code).Explain(r.words, r.words.ErrText), Err: code, Outcome: r.t("traffic.failed"), Lost: true, count: n,
 			Number: own.Count(journal.StateFailed), Usual: t.Usual.mean(t.Usual.failedByErr[code]),
 		})
 	}
@@ -164,6 +165,18 @@ func (r *request) traffic(p period, f journal.Filter) traffic {
 	slices.SortFunc(t.Reasons, worseReasonFirst)
 	t.Chart = r.newBarChart(t, x, bars)
 	return t
+}
+
+// errCountIn adds up the groups of one err.
+func errCountIn(counts journal.Counts, err string) wording.ErrCount {
+	sum := wording.ErrCount{Err: err}
+	for _, g := range counts.Groups {
+		if g.Key["err"] == err {
+			sum.All += g.Ended
+			sum.Foreign += g.ForeignErrs
+		}
+	}
+	return sum
 }
 
 func worseReasonFirst(a, b reasonRow) int {

@@ -1,10 +1,9 @@
 package console
 
-import "smppbridge/store/journal"
-
-// errNoTemplate is the err of a message without a template. A template that the provider rejects
-// has the same err.
-const errNoTemplate = "031"
+import (
+	"smppbridge/store/errcode"
+	"smppbridge/store/journal"
+)
 
 // noTemplateNotes says how many of the failed messages had no template, and gives the delivery rate
 // of the others. It returns nothing if there are none, or if they cannot be counted.
@@ -26,7 +25,7 @@ func (r *request) noTemplateNotes(t tally) []string {
 }
 
 func (r *request) countNoTemplate(f journal.Filter) int64 {
-	f.Err = errNoTemplate
+	f.Err = errcode.Template
 	counts, _ := r.sharedCounts(everyMinute, f, "template") // After an error, they still count as failed.
 	for _, g := range counts.Groups {
 		if g.Key["template"] == "" {

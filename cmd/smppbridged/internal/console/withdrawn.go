@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/store/errcode"
 	"smppbridge/store/journal"
 )
 
@@ -56,7 +57,7 @@ func (r *request) rejectionCure(p problemRow) *link {
 	}
 	// A message without a route has err 031 too, but no code of the provider.
 	isFromProvider := func(m journal.Record) bool { return m.Code != "" }
-	if !slices.ContainsFunc(r.rejectionsDuring(p, "031", maxRejections), isFromProvider) {
+	if !slices.ContainsFunc(r.rejectionsDuring(p, errcode.Template), isFromProvider) {
 		return nil
 	}
 	_, err := adminapi.GetTemplate.Call(r.Context(), shared{r, statusInterval}, adminapi.Empty{}, nil, p.Object)

@@ -79,6 +79,7 @@ func (n *Node) journalConfig() journal.Config {
 		},
 		Free:         prices.Free,
 		FailsWith000: prices.FailsWith000,
+		MayUseSMSC:   prices.MayUseSMSC,
 		Now: func() time.Time {
 			if !n.opened.Load() {
 				return time.Now()

@@ -78,9 +78,11 @@ type ProviderError struct {
 }
 
 // A ScriptedProvider gives any answer on any kind of route, also those that no simulator knows.
-// Its queries work, and it sends no reports.
+// Its queries work, and only an SMSC can send reports.
 type ScriptedProvider struct {
 	Kind, Addr string
+	// Receipt returns the SMSC's receipt for an accepted message. It is optional.
+	Receipt func(phone, id string) *smpp.DeliverSM
 
 	mu      sync.Mutex // guards the fields below
 	failure ProviderError
@@ -136,11 +138,16 @@ func (p *ScriptedProvider) ServeSMPP(conn net.Conn) {
 	for h, body, err := frames.Next(); err == nil; h, body, err = frames.Next() {
 		id, isRequest := h.ID.Response()
 		resp, failure := smpp.NewPDU(id), ProviderError{}
-		if submit, ok := resp.(*smpp.SubmitSMResp); ok {
+		submit, isSubmit := resp.(*smpp.SubmitSMResp)
+		if isSubmit {
 			failure, submit.MessageID = p.send(string(body))
 		}
 		if isRequest && !failure.Hangs {
 			_, _ = conn.Write(smpp.Append(nil, smpp.Status(failure.Status), h.Sequence, resp)) // The next read fails too.
+		}
+		if isSubmit && p.Receipt != nil && failure == (ProviderError{}) {
+			receipt := p.Receipt(scriptedPhone.FindString(string(body)), submit.MessageID)
+			_, _ = conn.Write(smpp.Append(nil, smpp.StatusOK, h.Sequence, receipt))
 		}
 	}
 }

@@ -97,7 +97,7 @@ func (f *countFlags) print(cmd *cobra.Command, query journal.CountQuery, figures
 	for _, g := range counts.Groups {
 		row := newGroupRow(g)
 		if f.format != cli.FormatJSONL && row.Meaning != "" && (cli.LanguageOf(cmd) != cli.English || f.format.IsTerminalTable(cmd)) {
-			row.Meaning = words.Reason(g.Key["err"], g.Key["reason"])
+			row.Meaning = wording.ErrCountOf(g).Reason(words, g.Key["reason"])
 		}
 		rows = append(rows, row)
 	}
@@ -175,7 +175,7 @@ type groupRow struct {
 }
 
 func newGroupRow(g journal.Group) groupRow {
-	row := groupRow{Group: g, Meaning: wording.Meaning(g.Key["err"], g.Key["reason"])}
+	row := groupRow{Group: g, Meaning: wording.ErrCountOf(g).Meaning(g.Key["reason"])}
 	if g.Delivered > 0 {
 		row.Handset = new(g.Seconds / float64(g.Delivered))
 	}

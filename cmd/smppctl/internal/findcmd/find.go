@@ -14,6 +14,7 @@ import (
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/wording"
 	"smppbridge/cmd/smppctl/internal/cli"
+	"smppbridge/store/errcode"
 	"smppbridge/store/journal"
 )
 
@@ -189,7 +190,7 @@ type messageRow struct {
 func messageRows(records []journal.Record) []messageRow {
 	rows := make([]messageRow, len(records))
 	for i, r := range records {
-		rows[i] = messageRow{Record: r, Meaning: wording.Meaning(r.Err, r.Reason)}
+		rows[i] = messageRow{Record: r, Meaning: wording.Meaning(errcode.Cause(r.Err, r.Code), r.Reason)}
 	}
 	return rows
 }

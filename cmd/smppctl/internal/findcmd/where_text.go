@@ -13,6 +13,7 @@ import (
 	"smppbridge/cmd/smppctl/internal/watchcmd"
 	"smppbridge/configs"
 	"smppbridge/store"
+	"smppbridge/store/errcode"
 	"smppbridge/store/journal"
 )
 
@@ -42,7 +43,7 @@ func summaryLines(m adminapi.Message, lang string) ([]string, error) {
 // errorCodes returns the err and the provider's code in parentheses. It returns "" if there is no
 // error, or if the message can still be delivered.
 func errorCodes(m *adminapi.Message) string {
-	if m.Err == "" || m.Err == "000" || m.Progress == journal.StateWaiting || m.Progress == journal.StateSent {
+	if m.Err == "" || m.Err == errcode.None || m.Progress == journal.StateWaiting || m.Progress == journal.StateSent {
 		return ""
 	}
 	return " (" + strings.TrimSuffix("err "+m.Err+", "+m.Code, ", ") + ")"

@@ -134,7 +134,7 @@ func (s *cmppSession) next() (*cmpp.Response, error) {
 	delete(s.open, r.ID)
 	if r.Stat != statDelivered {
 		s.failure = fmt.Errorf("%w: %s; smppctl where cmpp:%d shows the reason", errNotDelivered, r.Stat, r.ID)
-		s.textRefused = receipt{err: fmt.Sprintf("%03d", r.Err)}.refusesText()
+		s.textRefused = receipt{stat: r.Stat, err: fmt.Sprintf("%03d", r.Err)}.refusesText()
 	}
 	fmt.Fprintf(s.out, "DELIVER      Msg_Id=%d Stat=%s err=%03d\n", r.ID, r.Stat, r.Err)
 	return nil, err

@@ -13,6 +13,7 @@ import (
 	"smppbridge/cmd/smppctl/internal/templatecmd"
 	"smppbridge/configs/textfile"
 	"smppbridge/smpp"
+	"smppbridge/store/errcode"
 )
 
 // refusesText reports whether err suggests that the node refused the text of a submit_sm.
@@ -25,7 +26,9 @@ func refusesText(err error) bool {
 // The node accepts the parts of a long message before it can check the whole text. So a refusal
 // arrives later, as a receipt with err:031. A receipt with only TLVs has no "err" field, and is
 // recognized by the state REJECTD.
-func (r receipt) refusesText() bool { return r.err == "031" || r.err == "" && r.stat == "REJECTD" }
+func (r receipt) refusesText() bool {
+	return r.stat == "REJECTD" && (r.err == errcode.Template || r.err == "")
+}
 
 // explainRefusal asks the node's admin API why the text was refused, and prints the reason. A
 // failure here does not change the command's exit code. The result reports whether the reason

@@ -205,9 +205,10 @@ func addAccountDetails(table *cli.Table, a *accounts.Account, problems []adminap
 			if i == 0 {
 				table.Rowf("FAILED\tERR\tREASON\tMEANING")
 			}
-			meaning := wording.Meaning(f.Err, f.Reason)
+			count := wording.ErrCount{Err: f.Err, All: f.Count, Foreign: f.ForeignErrs}
+			meaning := count.Meaning(f.Reason)
 			if table.Words.Code != cli.English {
-				meaning = table.Words.Reason(f.Err, f.Reason)
+				meaning = count.Reason(table.Words, f.Reason)
 			}
 			table.Rowf("%d\t%s\t%s\t%s", f.Count, f.Err, f.Reason, meaning)
 		}

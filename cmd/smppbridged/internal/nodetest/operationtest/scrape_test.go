@@ -55,7 +55,7 @@ func TestEachExplainedErrStartsAtZero(t *testing.T) {
 			err := fmt.Sprintf("%03d", i)
 			explained := wording.Languages()[wording.English].Word("err."+err, "") != ""
 			line := fmt.Sprintf("smppbridge_bridge_failures_total{error=%q} 0\n", err)
-			Want(t, "series.Errs has "+err, strings.Contains(page, line), explained)
+			Want(t, "the table of errs has "+err, strings.Contains(page, line), explained)
 		}
 	})
 }

@@ -1,0 +1,35 @@
+package errcode
+
+import "testing"
+
+func TestCause(t *testing.T) {
+	for _, tt := range []struct{ err, code, want string }{
+		{"031", "UNDELIV:031", Foreign},
+		{"199", "odd:199", Foreign},
+		{"031", "031", Foreign},
+
+		// The SMSC's err came in network_error_code.
+		{"031", "UNDELIV:000", Foreign},
+		{"027", "rejected", Foreign},
+		{"027", ":27", Foreign},
+		{"027", "MK:0001", Foreign},
+		{"102", "UNDELIV", Foreign},
+		{"117", "UNDELIV", Foreign},
+		{"120", "UNDELIV:000", Foreign},
+
+		{"", "", ""},
+		{"000", "DELIVRD:000", "000"},
+		{"031", "", "031"},
+		{"031", "ESME_RINVDFTMSGID", "031"},
+		{"031", "FailedOperation.TemplateIncorrectOrUnapproved", "031"},
+		{"102", "MK:0001", "102"},
+		{"117", "EXPIRED", "117"},
+		{"119", "MK:0001", "119"},
+		{"120", "UNDELIV", "120"},
+		{"199", "UNDELIV:000", "199"},
+	} {
+		if got := Cause(tt.err, tt.code); got != tt.want {
+			t.Errorf("Cause(%q, %q) = %q, want %q", tt.err, tt.code, got, tt.want)
+		}
+	}
+}
