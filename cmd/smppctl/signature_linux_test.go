@@ -30,6 +30,10 @@ func TestCommandsFollowAReplacedSignature(t *testing.T) {
 	wantParts(t, run("", "template coverage DIR/texts.txt"), "30 taken")
 	wantParts(t, run("", "template draft DIR/texts.txt -o DIR/new.yaml"), "阿里云测试 30")
 
+	// Only the policy's former signatures tell that this name is no code.
+	wantParts(t, run("", "signature replace ST365 阿里云测试 --yes"), "no longer see 【ST365】", "with （ST365） in")
+	wantParts(t, run(strings.ReplaceAll(texts, "速通银行", "ST365"), "template draft - -o DIR/former.yaml"), "阿里云测试 30")
+
 	const earlierDrafts = `drafts: [{text: "图书已到店。", class: notice, signature: 速通银行, state: approved, code: SMS_2},
   {text: "图书已寄出。", class: notice, signature: 速通银行}]`
 	n.check(os.WriteFile(dir+"/earlier.yaml", []byte(earlierDrafts), 0o600))

@@ -78,6 +78,14 @@ func TestDraftReportsDraftsAndSignatures(t *testing.T) {
 	}
 }
 
+func TestDraftKeepsLabelsIfItKnowsTheSignatures(t *testing.T) {
+	srv, draft := startDraftNode(t)
+	texts := numberedTexts("[借出]您的雨伞%d已登记。") + numberedTexts("[归还]您的雨伞%d已登记。")
+	draft(texts, "-", "(${text})您的雨伞", "(none) 40")
+	srv.Close()
+	draft(texts, "- -o offline.yaml", "借出 20 归还 20")
+}
+
 func TestDraftKeepsDecisions(t *testing.T) {
 	_, draft := startDraftNode(t)
 	const decided = "texts: 5\ndrafts:\n  # Checked by the legal team.\n  - id: 7\n    text: 签约验证码${pin}，请勿转发。\n" +

@@ -6,6 +6,7 @@
 //
 //   - corpus.go: sampling and storing the texts
 //   - signature.go: removing signatures, and telling them from labels
+//   - label.go: finding the labels that share a wording
 //   - token.go: dividing a text into tokens (characters, words, numbers and times)
 //   - masked.go: values that an export hides with asterisks
 //   - pattern.go: comparing patterns, which are sequences of tokens and gaps (wildcards)
@@ -18,6 +19,7 @@
 //   - calendar.go: making variables of calendar words
 //   - long.go: making fixed text of a recurring value that is too long for a variable
 //   - words.go: moving the border of a variable out of a Chinese word
+//   - negation.go: keeping negations in the fixed text
 //   - wording.go: choosing the message class of a draft, and the text that the class allows
 //   - doubt.go: warning if that class may be wrong
 //   - variable.go: choosing the names, kinds and attributes of variables

@@ -32,6 +32,8 @@ type Options struct {
 	// Existing lists the drafts from an earlier run. A text that matches one of these drafts
 	// produces no new draft.
 	Existing []*drafts.Draft
+	// Signatures is optional. It returns the site's signatures for [NewSigning].
+	Signatures func() []string
 	// Replacements is optional. Its result maps each former signature to the one that is sent instead.
 	Replacements func() map[string]string
 	Rest         func(text string) // optional callback for each text that matches no draft
@@ -62,6 +64,18 @@ type Omitted struct {
 
 // Infer proposes drafts for the texts in c.
 func (c *Corpus) Infer(o Options) (*Result, error) {
+	var listed []string
+	if o.Signatures != nil && slices.ContainsFunc(c.sample, hasBrackets) {
+		listed = o.Signatures()
+	}
+	signs, err := NewSigning(c.sample, listed)
+	if err != nil {
+		return nil, err
+	}
+	return c.inferWith(signs, o)
+}
+
+func (c *Corpus) inferWith(signs Signing, o Options) (*Result, error) {
 	r := &Result{Texts: c.texts}
 	for _, d := range o.Existing {
 		r.Drafts = append(r.Drafts, new(*d))
@@ -71,7 +85,6 @@ func (c *Corpus) Infer(o Options) (*Result, error) {
 	if err != nil {
 		return nil, fmt.Errorf("an existing draft is invalid: %w", err)
 	}
-	signs := newSigning(c.sample)
 	bodies := make([]string, len(c.sample))
 	for i, text := range c.sample {
 		_, bodies[i] = signs.cut(text)
@@ -156,7 +169,7 @@ func (r *Result) holdOut(texts []string, minPercent float64, existing matcher) e
 
 // count counts the texts that each draft matches in the whole corpus. It also stores example
 // texts and the most frequent signature in each new draft.
-func (c *Corpus) count(r *Result, o Options, signs signing, existing, proposed matcher) error {
+func (c *Corpus) count(r *Result, o Options, signs Signing, existing, proposed matcher) error {
 	signatures, byDraft := map[string]*drafts.Signature{}, map[*drafts.Draft]map[string]int{}
 	for _, d := range proposed.drafts {
 		byDraft[d] = map[string]int{}

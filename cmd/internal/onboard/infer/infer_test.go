@@ -66,6 +66,9 @@ func TestWordings(t *testing.T) {
 				"notice 您好，您的上网密码为：${text}", "notice 账户${text}已付款${amount}元"}},
 		{"whole words", list{"您的<工商|招商>银行卡已支出##元。", "您的雨伞已从<杭|苏|广>州仓库寄出，共#把。"},
 			list{"notice 您的${text}银行卡已支出${amount}元。", "notice 您的雨伞已从${text}仓库寄出，共${number}把。"}},
+		{"optional negation", list{"您借用的<礼堂|球场|车位|泳池|琴房><|没有>获得批准，编号####。"},
+			list{"notice 您借用的${text}没有获得批准，编号${number}。", "notice 您借用的${text}获得批准，编号${number}。"}},
+		{"negation inside one name", list{"您的行李已运抵<江苏无锡|广东深圳|四川成都|云南大理|河北保定>，请领取。"}, list{"notice 您的行李已运抵${text}，请领取。"}},
 		{"ending of a name", list{"您的行李已到<杭州东|苏州|北京南|武汉|长沙>站，请领取。"}, list{"notice 您的行李已到${address}，请领取。"}},
 		{"frequent value", list{"您预订的<" + strings.Repeat("双层草莓奶油蛋糕|", 20) + "面包|饼干|月饼|泡芙>已做好。"}, list{"notice 您预订的${text}已做好。"}},
 		{"punctuation", list{"雨伞####已归还<，|，|,>谢谢使用<。|。|。|| >"}, list{"notice 雨伞${number}已归还，谢谢使用。"}},
@@ -117,11 +120,11 @@ func TestCutSignature(t *testing.T) {
 		"【售后进度】到了【青禾】": "青禾|【售后进度】到了", "【双十一】到了。【茶馆】": "茶馆|【双十一】到了。", "【温馨提示】到了": "|【温馨提示】到了",
 		"【周末读书】到了【书店】": "书店|【周末读书】到了", "【书店】到了。【周末读书】": "书店|到了。【周末读书】", "到了[回T退订]": "|到了[回T退订]",
 	} {
-		if signature, body := newSigning([]string{text, "你好【书店】"}).cut(text); signature+"|"+body != want {
+		if signature, body := mustSigning(t, []string{text, "你好【书店】"}).cut(text); signature+"|"+body != want {
 			t.Errorf("cut(%q) = %q, %q; want %q", text, signature, body, want)
 		}
 	}
-	if signature, _ := newSigning([]string{"【读书会】到了。【书店】", "【读书会】到了。", "好【书店】"}).cut("【读书会】到了。"); signature == "读书会" {
+	if signature, _ := mustSigning(t, []string{"【读书会】到了。【书店】", "【读书会】到了。", "好【书店】"}).cut("【读书会】到了。"); signature == "读书会" {
 		t.Error("a label is a signature in the text that has no other")
 	}
 }

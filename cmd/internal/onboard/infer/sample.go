@@ -32,7 +32,11 @@ func NewSample(texts []string, total, maxTexts, maxBytes int) (Sample, error) {
 	if total == len(texts) && total <= maxTexts && fitting(texts, order, maxBytes) == total {
 		return Sample{Texts: texts}, nil
 	}
-	survey, err := NewSurvey(texts)
+	signs, err := NewSigning(texts, nil)
+	if err != nil {
+		return Sample{}, err
+	}
+	survey, err := NewSurvey(texts, signs)
 	if err != nil {
 		return Sample{}, err
 	}
@@ -134,7 +138,7 @@ func splitByChoice(texts []string, members []int, fixed []string) (groups [][]in
 // valueForms returns the signature of a text, and then its values with 9 for each digit. It stops
 // where the text spells its fixed parts in another way.
 func valueForms(text string, fixed []string) []string {
-	signature, body := signing(nil).cut(text)
+	signature, body := Signing{}.cut(text)
 	forms := append(make([]string, 0, len(fixed)), signature)
 	body, found := strings.CutPrefix(body, fixed[0])
 	for i := 1; i < len(fixed) && found; i++ {

@@ -45,7 +45,7 @@ func TestRareKindsSurviveTheSampleAndGetDrafts(t *testing.T) {
 		if err != nil || sample.Unsearched > 0 || len(sample.Texts) != 20_000 || sample.standsFor("") != len(texts) {
 			t.Fatalf("%+v: error %v; %d texts stand for %d, and %d are unsearched", month, err, len(sample.Texts), sample.standsFor(""), sample.Unsearched)
 		}
-		survey, err := NewSurvey(sample.Texts)
+		survey, err := NewSurvey(sample.Texts, Signing{})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -80,7 +80,7 @@ func TestRareChoicesAndSignaturesSurviveTheSample(t *testing.T) {
 
 func TestSurveyTellsWhatItHasNotSearched(t *testing.T) {
 	tooLong := strings.Repeat("长", 1<<14)
-	s, err := NewSurvey(withRare(slices.Repeat([]string{tooLong}, 300), rareKinds[0]))
+	s, err := NewSurvey(withRare(slices.Repeat([]string{tooLong}, 300), rareKinds[0]), Signing{})
 	if err != nil || len(s.Drafts) != 1 || s.Unsearched == 0 {
 		t.Errorf("error %v, %d drafts, %d unsearched texts; want the rare kind's draft, and a rest", err, len(s.Drafts), s.Unsearched)
 	}

@@ -42,6 +42,9 @@ func (c cluster) split() (first, second []*entry) {
 		if values == nil {
 			continue
 		}
+		if negated, others := c.splitNegated(values); negated != nil {
+			return negated, others
+		}
 		front, back := edge{at: at, counts: map[token]int{}}, edge{at: at, counts: map[token]int{}}
 		for i, v := range values {
 			front.add(v[0], len(c.entries[i].texts))

@@ -26,12 +26,14 @@ type Survey struct {
 	Drafts     []*drafts.Draft
 	DraftOf    []*drafts.Draft // by the index of a text; nil if no draft takes it
 	Unsearched int             // number of texts without a draft in which no round has sought rare kinds
+
+	signs Signing
 }
 
 // NewSurvey drafts in rounds, each from texts that the earlier drafts do not take. The texts must be
 // in random order.
-func NewSurvey(texts []string) (*Survey, error) {
-	s := &Survey{DraftOf: make([]*drafts.Draft, len(texts))}
+func NewSurvey(texts []string, signs Signing) (*Survey, error) {
+	s := &Survey{DraftOf: make([]*drafts.Draft, len(texts)), signs: signs}
 	waiting := make([]int, len(texts))
 	for i := range waiting {
 		waiting[i] = i
@@ -87,7 +89,7 @@ func (s *Survey) draft(texts []string, chosen []int, needed int) error {
 		earlier[cmp.Or(d.ClientText, d.Text)] = true
 	}
 	isRepeated := func(d *drafts.Draft) bool { return earlier[cmp.Or(d.ClientText, d.Text)] }
-	result, err := c.Infer(Options{
+	result, err := c.inferWith(s.signs, Options{
 		MinPercent: 100 * (float64(needed) - 0.5) / float64(len(c.sample)), // Infer rounds up.
 		Rest:       func(string) { open = open[1:] },
 		Matched: func(_ string, d *drafts.Draft) {
@@ -110,7 +112,7 @@ func (s *Survey) OmitDamaged(texts []string, counts []int) {
 	sizes, bodies := map[*drafts.Draft]int{}, map[*drafts.Draft][]string{}
 	for i, d := range s.DraftOf {
 		if sizes[d] += counts[i]; len(bodies[d]) < voteLength {
-			_, body := signing(nil).cut(texts[i])
+			_, body := s.signs.cut(texts[i])
 			bodies[d] = append(bodies[d], body)
 		}
 	}

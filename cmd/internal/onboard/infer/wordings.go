@@ -19,7 +19,7 @@ func Wordings(texts []string) ([]string, error) {
 	waiting := rand.New(rand.NewPCG(1, 1)).Perm(len(texts))
 	bodies, wordings := make([]string, len(texts)), make([]string, len(texts))
 	for i, text := range texts {
-		_, bodies[i] = signing(nil).cut(text)
+		_, bodies[i] = Signing{}.cut(text)
 	}
 	for round, all := 0, len(texts) == 0; round < wordingRounds && !all; round++ {
 		var sample []string

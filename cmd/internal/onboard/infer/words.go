@@ -55,6 +55,9 @@ func (l layout) mend(i int, after bool) bool {
 	if len(fixed) == 0 || !isHan(fixed[0]) || isWord(fixed) || len(fixed) == 1 && 0 < at && at < len(l.slots) {
 		return false
 	}
+	if leadingNegation.MatchString(string(fixed)) {
+		return false
+	}
 	edges, single, joined := map[rune]bool{}, 0, 0
 	for value, n := range frequencies(values) {
 		r := read(value)

@@ -22,6 +22,9 @@ replace.done: ["【{1}】 is replaced with 【{2}】.", "已将【{1}】更换�
 
 # Warnings.
 replace.not_in_policy: ["The policy has no signature 【{1}】, so only messages submitted with exactly that name change. Check the spelling. These signatures stay in use: {2}.", "策略中没有签名【{1}】，只有提交时签名与它完全一致的短信才会更换，请核对名称。以下签名将继续使用：{2}。"]
+replace.hides: ["After a replacement, recipients will no longer see 【{1}】.", "更换签名后，收信人将不再看到【{1}】。"]
+replace.keep_label: ["If 【{1}】 is a label, such as a status or a result, do not replace it: submit the template under your own signature, with （{1}） in the label's place.", "如果【{1}】是状态、结果等标签，请不要更换：用自己的签名申请模板，并在模板内容中标签原来的位置写上（{1}）。"]
+replace.edit_draft: ["To do so, edit the draft's signature, text and any client_text in the drafts file, and delete its samples.", "具体做法：在草稿文件中修改该草稿的 signature、text 和 client_text（如有），并删除其 samples。"]
 replace.longer: ["【{2}】 is longer than 【{1}】. The signature counts towards a message's length, so it can add a billed segment.", "【{2}】比【{1}】长。签名计入短信字数，部分短信可能因此多计费一条。"]
 replace.forwards: ["The route {1} stays unchanged: it forwards the client's text, including 【{2}】.", "通道 {1} 保持不变：它原样转发业务系统的内容，其中的【{2}】不会更换。"]
 replace.forwards_and_signs: ["The route {1} forwards a text with 【{2}】 unchanged, but puts 【{3}】 before an unsigned text that got 【{2}】 until now. Check that its provider has approved 【{3}】.", "通道 {1} 仍原样转发带有【{2}】的内容，但原先由它补上【{2}】的内容，将改为补上【{3}】。请确认其服务商已审核通过【{3}】。"]

@@ -20,7 +20,7 @@ func (f *finder) draft(members []*member) error {
 			texts, counts = append(texts, m.text), append(counts, m.count)
 		}
 	}
-	result, err := infer.NewSurvey(texts)
+	result, err := infer.NewSurvey(texts, f.signing)
 	if err != nil {
 		return err
 	}

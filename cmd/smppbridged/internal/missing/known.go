@@ -11,6 +11,7 @@ import (
 	"smppbridge/bridge/provider"
 	"smppbridge/bridge/template"
 	"smppbridge/cmd/internal/onboard/drafts"
+	"smppbridge/cmd/internal/onboard/infer"
 	"smppbridge/cmd/internal/policytext"
 	"smppbridge/configs"
 )
@@ -57,6 +58,9 @@ func (s Signature) MayNeedReplacement() bool {
 	return s.Name != "" && (!s.Obtainable() || s.CodesOnly || len(s.Unregistered) > 0)
 }
 
+// MayBeLabel reports whether a template could keep the name as a part of its text.
+func (s Signature) MayBeLabel() bool { return !s.InPolicy && !s.State.Passed() }
+
 // known holds what the policy and Alibaba Cloud have. It leaves out the templates for any text,
 // because a text that they take still needs its own.
 type known struct {
@@ -70,6 +74,8 @@ type known struct {
 	filings   []filing
 
 	listed, guessed []string // signatures of the policy and Alibaba Cloud, and those of the texts
+	// signing has learnt from all texts, so that a label stays one while its templates are added.
+	signing infer.Signing
 
 	approved, withoutRules matcher // both for all entries of templates
 	mainland, abroad       matcher // the two parts of approved
@@ -91,10 +97,10 @@ func catalogsOf(a *policy.Account, all []catalog.Status) []catalog.Status {
 	})
 }
 
-func newKnown(doc *configs.Policy, account *policy.Account, catalogs []catalog.Status, guessed []string) *known {
+func newKnown(doc *configs.Policy, account *policy.Account, catalogs []catalog.Status, texts []string) (*known, error) {
 	k := &known{doc: doc, account: account, templates: map[string]*Template{}, signs: map[string]Signature{},
 		unadopted: map[string]*provider.CatalogTemplate{},
-		listed:    append([]string{unsigned}, doc.Signatures...)}
+		listed:    slices.Clone(doc.Signatures)}
 	for _, former := range doc.FormerSignatures {
 		k.listed = append(k.listed, former.Name)
 	}
@@ -109,8 +115,15 @@ func newKnown(doc *configs.Policy, account *policy.Account, catalogs []catalog.S
 			}
 		}
 	}
+	signing, err := infer.NewSigning(texts, k.listed)
+	if err != nil {
+		return nil, err
+	}
+	k.signing = signing
+	k.listed = append(k.listed, unsigned)
+	guessed := signing.Unlisted()
 	for _, name := range guessed[:min(len(guessed), maxGuessed)] {
-		if isSignature(name) && !slices.Contains(k.listed, name) {
+		if isSignature(name) {
 			k.guessed = append(k.guessed, name)
 		}
 	}
@@ -126,7 +139,7 @@ func newKnown(doc *configs.Policy, account *policy.Account, catalogs []catalog.S
 	k.approved, k.withoutRules = k.compile(approved...), k.compile(withoutRules...)
 	k.mainland = k.approved.only(func(code string) bool { return !k.templates[code].Abroad })
 	k.abroad = k.approved.only(func(code string) bool { return k.templates[code].Abroad })
-	return k
+	return k, nil
 }
 
 func (k *known) addPolicy(catalogs []catalog.Status) {

@@ -25,7 +25,6 @@ import (
 	"smppbridge/bridge/template"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/onboard/drafts"
-	"smppbridge/cmd/internal/onboard/infer"
 	"smppbridge/configs"
 )
 
@@ -89,7 +88,11 @@ func findGroups(doc *configs.Policy, account string, catalogs []catalog.Status, 
 		return Report{}, err
 	}
 	catalogs = catalogsOf(j.Account(), catalogs)
-	f := &finder{known: newKnown(doc, j.Account(), catalogs, infer.Signatures(texts)), judge: j, byKey: map[groupKey]*Group{}, filedAs: map[string]tie{}}
+	k, err := newKnown(doc, j.Account(), catalogs, texts)
+	if err != nil {
+		return Report{}, err
+	}
+	f := &finder{known: k, judge: j, byKey: map[groupKey]*Group{}, filedAs: map[string]tie{}}
 	f.report = Report{Estimated: len(counts) > 0, Counts: map[Outcome]int{}, Reworded: map[string]int{}, Unconfirmed: map[string]int{}}
 	if len(catalogs) > 0 {
 		f.report.Listed = slices.MinFunc(catalogs, func(a, b catalog.Status) int { return a.Seen.Compare(b.Seen) }).Seen

@@ -20,10 +20,15 @@ type replacement struct {
 	former, use   string
 }
 
-// warnings says which messages would not arrive with the new signature, or would cost more.
+// warnings says which messages would lose a label, would not arrive with the new signature, or would cost more.
 func (c *replacement) warnings() (list []string) {
 	earlierUse, wasReplaced := c.before.SignatureReplacements()[c.former]
-	if !wasReplaced && !slices.Contains(c.before.Signatures, c.former) {
+	isNew := !wasReplaced && !slices.Contains(c.before.Signatures, c.former)
+	if isNew || c.formerIsAbsent() {
+		list = append(list, c.words.Text("replace.hides", c.former))
+	}
+	if isNew {
+		list = append(list, c.words.Text("replace.keep_label", c.former))
 		list = append(list, c.words.Text("replace.not_in_policy", c.former, c.words.Names(c.after.Signatures)))
 	}
 	routes := slices.DeleteFunc(slices.Clone(c.after.Routes), func(r configs.Route) bool { return !allows(r.Signatures, c.use) })
@@ -45,6 +50,12 @@ func (c *replacement) warnings() (list []string) {
 		list = append(list, c.words.Text("replace.longer", sentSoFar, c.use))
 	}
 	return list
+}
+
+// formerIsAbsent reports whether the policy has the former signature, but a provider does not know
+// it. It may then be a label that was listed by mistake.
+func (c *replacement) formerIsAbsent() bool {
+	return slices.ContainsFunc(c.catalogs, func(s catalog.Status) bool { return s.Lacking.Signatures[c.former] == provider.AuditAbsent })
 }
 
 // allows reports whether the list of an account or a route allows a name. An empty list allows all.

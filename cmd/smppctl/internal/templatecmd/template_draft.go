@@ -8,6 +8,7 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -20,6 +21,7 @@ import (
 	"smppbridge/cmd/internal/policytext"
 	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/cmd/smppctl/internal/onboard/source"
+	"smppbridge/configs"
 	"smppbridge/configs/textfile"
 )
 
@@ -84,7 +86,9 @@ func (f *draftFlags) run(cmd *cobra.Command, paths []string) error {
 		return textfile.Errorf("the input contains no texts")
 	}
 	f.infer.Existing, f.infer.HoldOut = file.Drafts, true
-	f.infer.Replacements = sync.OnceValue(func() map[string]string { return f.signatureReplacements(cmd.Context()) })
+	site := newDraftSite(cmd.Context(), f.node)
+	f.infer.Signatures = site.signatures
+	f.infer.Replacements = sync.OnceValue(func() map[string]string { return site.policy().SignatureReplacements() })
 	result, err := f.inferWithRest(corpus)
 	if err != nil {
 		return err
@@ -97,7 +101,7 @@ func (f *draftFlags) run(cmd *cobra.Command, paths []string) error {
 	table := cli.NewTableIn(cmd.OutOrStdout(), cli.TerminalLanguage(cmd))
 	addDraftSummary(table, result, f.rest)
 	addDraftRows(table, result)
-	addDraftSignatures(cmd, table, f.node, result)
+	addDraftSignatures(table, site, result)
 	table.Rowf("")
 	for _, d := range updated {
 		table.Rowf("Draft %d now has the signature %s.", d.ID, d.Signature)
@@ -123,16 +127,46 @@ func (f *draftFlags) replaceFormerSignatures(list []*drafts.Draft) (updated []*d
 	return updated
 }
 
-// signatureReplacements returns the former signatures of the active policy. Drafting also works
-// without a node, and "template adopt" then applies them.
-func (f *draftFlags) signatureReplacements(ctx context.Context) map[string]string {
-	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
-	defer cancel()
-	active, err := adminapi.GetPolicy.Call(ctx, f.node, adminapi.Empty{}, nil)
-	if err != nil {
-		return nil
+// A draftSite asks a node about the site's signatures, once and only when needed. Drafting also works
+// without a node, and "template adopt" then applies the replaced signatures.
+type draftSite struct {
+	policy   func() *configs.Policy // empty if it cannot be read
+	catalogs func() (adminapi.Catalogs, error)
+}
+
+func newDraftSite(ctx context.Context, node adminapi.Client) draftSite {
+	const timeout = 5 * time.Second
+	return draftSite{
+		policy: sync.OnceValue(func() *configs.Policy {
+			ctx, cancel := context.WithTimeout(ctx, timeout)
+			defer cancel()
+			active, err := adminapi.GetPolicy.Call(ctx, node, adminapi.Empty{}, nil)
+			if err != nil {
+				return &configs.Policy{}
+			}
+			return policytext.Parse([]byte(active.Document))
+		}),
+		catalogs: sync.OnceValues(func() (adminapi.Catalogs, error) {
+			ctx, cancel := context.WithTimeout(ctx, timeout)
+			defer cancel()
+			return adminapi.GetCatalog.Call(ctx, node, adminapi.Empty{}, nil)
+		}),
 	}
-	return policytext.Parse([]byte(active.Document)).SignatureReplacements()
+}
+
+// signatures returns the policy's current and former signatures, and the providers' in any state.
+func (s draftSite) signatures() []string {
+	names := slices.Clone(s.policy().Signatures)
+	for _, former := range s.policy().FormerSignatures {
+		names = append(names, former.Name)
+	}
+	catalogs, _ := s.catalogs() // addDraftSignatures reports the error.
+	for i := range catalogs.Accounts {
+		for _, signature := range catalogs.Accounts[i].Signatures {
+			names = append(names, signature.Name)
+		}
+	}
+	return names
 }
 
 func (f *draftFlags) validate(paths []string) error {

@@ -2,12 +2,8 @@ package templatecmd
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"strings"
-	"time"
-
-	"github.com/spf13/cobra"
 
 	"smppbridge/bridge"
 	"smppbridge/cmd/internal/adminapi"
@@ -75,13 +71,11 @@ func addDraftRows(table *cli.Table, r *infer.Result) {
 // addDraftSignatures adds a table row for each SMS signature (sender name) found in the input.
 // It asks the node for each signature's approval state at Alibaba Cloud and the carriers. If
 // the node does not respond, the approval columns are omitted.
-func addDraftSignatures(cmd *cobra.Command, table *cli.Table, node adminapi.Client, r *infer.Result) {
+func addDraftSignatures(table *cli.Table, site draftSite, r *infer.Result) {
 	var catalogs adminapi.Catalogs
 	var err error
 	if len(r.Signatures) > 0 {
-		ctx, cancel := context.WithTimeout(cmd.Context(), 5*time.Second)
-		defer cancel()
-		catalogs, err = adminapi.GetCatalog.Call(ctx, node, adminapi.Empty{}, nil)
+		catalogs, err = site.catalogs()
 	}
 	table.Rowf("")
 	if len(catalogs.Accounts) == 0 {

@@ -145,6 +145,26 @@ func TestReplacementsEditThePolicy(t *testing.T) {
 	})
 }
 
+func TestReplacingALabelHasAWarning(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		s := StartSystem(t)
+		c := UserAt(t, s.HTTPAddr.String())
+		const hides, alternative = "no longer see 【到货】", "with （到货） in"
+		preview := func(name string) BrowsedPage {
+			return c.Browse(200, "/signatures/replace", "signature", name, "use", newSign)
+		}
+		c.Upload(303, strings.Repeat("[到货]您预订的图书已到店，请来领取。\n", 30))
+		c.Browse(200, TextsPath).Shows(hides, alternative)
+		preview("到货").Shows(hides, alternative)
+		preview(oldSign).Shows("!no longer see")
+
+		listed := strings.Replace(string(s.Opts.Policy), " ["+oldSign+", ", " [到货, "+oldSign+", ", 1)
+		PostPolicy(s, adminapi.PolicyRequest{Document: listed}, 200)
+		Wait(t, t.Context(), time.Minute)
+		preview("到货").Shows(hides, "!"+alternative)
+	})
+}
+
 func TestUnregisteredSignatureLeadsToItsReplacement(t *testing.T) {
 	InFakeTime(t, func(t *testing.T) {
 		s := StartSystem(t)

@@ -282,6 +282,20 @@ func TestPlanListsHotlinesAndChecksTheSignatureType(t *testing.T) {
 	}
 }
 
+func TestPlanWarnsThatASignatureMayBeALabel(t *testing.T) {
+	r := newRig(t, 2, aliyunsim.FilingConfig{})
+	r.edit(func(c *drafts.Content) {
+		c.Draft(1).Signature = "到货"
+		c.Draft(2).Signature = "验证专用"
+	})
+	r.wantError(r.run(), "skipped")
+	for part, want := range map[string]bool{"no longer see 【到货】": true, "（到货）": true, "（验证专用）": false} {
+		if strings.Contains(r.out.String(), part) != want {
+			t.Errorf("the plan has %q: want %v\n%s", part, want, r.out.String())
+		}
+	}
+}
+
 func TestSimulatorCodesAreNotUsedAtAlibabaCloud(t *testing.T) {
 	r := newRig(t, 1, aliyunsim.FilingConfig{})
 	r.must(r.run())

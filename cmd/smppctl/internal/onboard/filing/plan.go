@@ -35,7 +35,7 @@ func (f *Filer) plan(c *drafts.Content, account provider.Catalog) (steps []step)
 		if err := cmp.Or(checkDraft(c, d, steps), f.checkSignature(a, account), f.checkProof(a)); err != nil {
 			f.say("draft %d is skipped: %v", d.ID, err)
 			if d.Signature != "" && f.checkSignature(a, account) != nil {
-				f.say("       to use another signature, run `smppctl signature replace %s NEW`, and then `smppctl template draft` again", d.Signature)
+				f.adviseReplacement(d.Signature, account)
 			}
 			continue
 		}
@@ -53,6 +53,16 @@ func (f *Filer) plan(c *drafts.Content, account provider.Catalog) (steps []step)
 		steps = append(steps, step{d.ID, a})
 	}
 	return steps
+}
+
+// adviseReplacement explains what to do about an unusable signature, which may be a label.
+func (f *Filer) adviseReplacement(signature string, account provider.Catalog) {
+	f.say("       to use another signature, run `smppctl signature replace %s NEW`, and then `smppctl template draft` again", signature)
+	f.say("       %s", f.words().Text("replace.hides", signature))
+	if !findSignature(account, signature).State.Passed() {
+		f.say("       %s", f.words().Text("replace.keep_label", signature))
+		f.say("       %s", f.words().Text("replace.edit_draft"))
+	}
 }
 
 func (f *Filer) printSchedule(c *drafts.Content, n int) {

@@ -1,0 +1,93 @@
+package infer
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+)
+
+func mustSigning(t *testing.T, texts []string, listed ...string) Signing {
+	t.Helper()
+	s, err := NewSigning(texts, listed)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return s
+}
+
+func TestListedSignaturesAndValues(t *testing.T) {
+	for text, want := range map[string]string{
+		"【QH365】到了":        "QH365|到了",
+		"【青禾预警】到了。【东站】":    "青禾预警|到了。【东站】",
+		"【东站】到了【青禾】":       "青禾|【东站】到了",
+		"【青 禾】到了。【东站】":     "青禾|到了。【东站】",
+		"【青禾】到了[青禾]":       "青禾|到了",
+		"【青禾】到了。【QH365】":   "青禾|到了。【QH365】",
+		"[青禾]到了。【QH365】":   "QH365|[青禾]到了。",
+		"[青禾]到了。[QH365]":   "青禾|到了。[QH365]",
+		"来自：【青禾】":          "青禾|来自：",
+		"结果：【通过】":          "|结果：【通过】",
+		"Result: [ pass ]": "|Result: [ pass ]",
+		"结果为[阳性]。":         "|结果为[阳性]。",
+		"奖品是［雨伞］退订回T":      "|奖品是［雨伞］退订回T",
+		"【远山】结果：【通过】":      "远山|结果：【通过】",
+		"[]到了[]":           "|[]到了[]",
+	} {
+		signature, body := mustSigning(t, []string{text}, "青禾", "青禾预警", "QH365").cut(text)
+		if signature+"|"+body != want {
+			t.Errorf("cut(%q) = %q, %q; want %q", text, signature, body, want)
+		}
+	}
+}
+
+func TestNamesThatShareADraftAreLabels(t *testing.T) {
+	wordings := strings.NewReplacer("pump", "水泵%d的压力有变化，请留意。", "book", "您借的第%d册书即将到期。", "code", "验证码73910%d，请勿转发。", "long", "验证码7391055%d。")
+	type counts = map[string]int
+	for _, tt := range []struct {
+		name, listed string
+		texts        counts
+		want         string // the unlisted signatures
+	}{
+		{"two labels", "青禾", counts{"[偏高]pump": 3, "[正常]pump": 3}, ""},
+		{"a rare third label", "青禾", counts{"pump[偏高]": 3, "pump[正常]": 3, "pump[偏低]": 1}, ""},
+		{"an obvious label", "青禾", counts{"[告警]pump": 3, "[正常]pump": 3}, ""},
+		{"labels at both ends", "青禾", counts{"[偏高]pump[东区]": 6, "[偏高]pump[西区]": 4, "[正常]pump[东区]": 3}, ""},
+		{"labels and a signature", "青禾", counts{"[偏高]pump【远山】": 3, "[正常]pump【远山】": 3, "pump【远山】": 3}, "远山"},
+		{"usually beside a signature", "青禾", counts{"[偏高]pump【青禾】": 3, "[偏高]book": 3}, ""},
+		{"stray texts", "青禾", counts{"【远山】pump": 9, "【白鹭】pump": 2}, "白鹭 远山"},
+		{"different wordings", "青禾", counts{"【远山】pump": 5, "【白鹭】book": 5}, "白鹭 远山"},
+		{"half of the texts", "青禾", counts{"【远山】pump": 3, "【白鹭】pump": 3, "【远山】book": 3}, ""},
+		{"less than half", "青禾", counts{"【远山】pump": 3, "【白鹭】pump": 3, "【远山】book": 4}, "远山"},
+		{"one name is listed", "白鹭", counts{"【远山】pump": 5, "【白鹭】pump": 5}, "远山"},
+		{"unknown site", "", counts{"【远山】pump": 5, "【白鹭】pump": 5}, "白鹭 远山"},
+		{"one-time codes", "青禾", counts{"【远山】code": 5, "【白鹭】code": 5}, "白鹭 远山"},
+		{"long one-time codes", "青禾", counts{"【远山】long": 5, "【白鹭】long": 5}, "白鹭 远山"},
+	} {
+		var texts []string
+		for form, n := range tt.texts {
+			for i := range n {
+				texts = append(texts, fmt.Sprintf(wordings.Replace(form), i))
+			}
+		}
+		slices.Sort(texts)
+		got := mustSigning(t, texts, strings.Fields(tt.listed)...).Unlisted()
+		slices.Sort(got)
+		if strings.Join(got, " ") != tt.want {
+			t.Errorf("%s: signatures = %q, want %q", tt.name, got, tt.want)
+		}
+	}
+}
+
+func TestNegationsAreFixedText(t *testing.T) {
+	const place = "<礼堂|球场|车位|泳池|琴房>"
+	for words := range strings.FieldsSeq("没有获得 没通过 非本人 不可 未通过 无需 勿再 别再 莫要 否则 免收 禁止 拒收 沒有 無需 尚未 暂无 并非 并不") {
+		list := inferForms(t, "您登记的"+place+words+"使用，编号####。").Drafts
+		if len(list) != 1 || !strings.Contains(list[0].Text, "}"+words) {
+			t.Errorf("%s is not the fixed text of one draft", words)
+		}
+	}
+	if d := inferForms(t, "您登记的场地为非"+place+"，编号####。").Drafts[0]; !strings.Contains(d.Text, "非${") {
+		t.Errorf("draft = %s, want 非 before the variable", d.Text)
+	}
+}
