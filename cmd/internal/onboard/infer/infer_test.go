@@ -68,6 +68,7 @@ func TestWordings(t *testing.T) {
 			list{"notice 您的${text}银行卡已支出${amount}元。", "notice 您的雨伞已从${text}仓库寄出，共${number}把。"}},
 		{"optional negation", list{"您借用的<礼堂|球场|车位|泳池|琴房><|没有>获得批准，编号####。"},
 			list{"notice 您借用的${text}没有获得批准，编号${number}。", "notice 您借用的${text}获得批准，编号${number}。"}},
+		{"negation after a number", list{"您的工单####<未|已>通过验收。"}, list{"notice 您的工单${number}已通过验收。", "notice 您的工单${number}未通过验收。"}},
 		{"negation inside one name", list{"您的行李已运抵<江苏无锡|广东深圳|四川成都|云南大理|河北保定>，请领取。"}, list{"notice 您的行李已运抵${text}，请领取。"}},
 		{"ending of a name", list{"您的行李已到<杭州东|苏州|北京南|武汉|长沙>站，请领取。"}, list{"notice 您的行李已到${address}，请领取。"}},
 		{"frequent value", list{"您预订的<" + strings.Repeat("双层草莓奶油蛋糕|", 20) + "面包|饼干|月饼|泡芙>已做好。"}, list{"notice 您预订的${text}已做好。"}},

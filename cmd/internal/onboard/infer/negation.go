@@ -15,40 +15,53 @@ var (
 	negationTokens, _ = tokenize(negations + " no not never cannot")
 )
 
-// splitNegated separates the texts in which a gap ends with a negation that follows various values,
-// as in 礼堂未 and 球场未 beside 礼堂已. It returns nil if there are none, or no others.
-func (c cluster) splitNegated(values []pattern) (negated, others []*entry) {
-	const rarest = 100 // An ending in less than one of so many texts may be part of a name.
-	endings := make([]string, len(values))
-	texts := map[string]int{}
-	distinct := map[string]map[string]bool{}
-	for i, v := range values {
-		ending := v.negatedEnding().key()
-		if ending == "" {
-			continue
-		}
-		if distinct[ending] == nil {
-			distinct[ending] = map[string]bool{}
-		}
-		distinct[ending][v.key()] = true
-		texts[ending] += len(c.entries[i].texts)
-		endings[i] = ending
-	}
-	top := mostFrequent(texts)
-	isWording := len(distinct[top]) >= minTexts && rarest*texts[top] >= countTexts(c.entries)
-	if !isWording {
-		return nil, nil
-	}
-	return c.divide(func(i int) bool { return endings[i] == top })
+// A negatedEnding describes the values of a gap that are equal from their last negation on.
+type negatedEnding struct {
+	values      map[string]bool
+	texts       int
+	afterNumber bool // it follows a number or a time, which would join its variable
 }
 
-// negatedEnding returns the end of a value from a negation among its last few tokens, or nil.
-func (p pattern) negatedEnding() pattern {
-	const longest = 4
-	for at := max(0, len(p)-longest); at < len(p); at++ {
-		if slices.Contains(negationTokens, p[at]) {
-			return p[at:]
+// splitNegated separates the texts in which a gap has the same negated words after various values, as
+// in 礼堂未 and 球场未 beside 礼堂已. It returns nil if there are none, or no others.
+func (c cluster) splitNegated(at int, values []pattern) (negated, others []*entry) {
+	const rarest = 100 // An ending in less than one of so many texts may be part of a name.
+	byKey := map[string]*negatedEnding{}
+	endings := make([]*negatedEnding, len(values))
+	for i, v := range values {
+		from := v.lastNegation()
+		if from < 0 {
+			continue
+		}
+		key := v[from:].key()
+		if byKey[key] == nil {
+			byKey[key] = &negatedEnding{values: map[string]bool{}}
+		}
+		e := byKey[key]
+		e.values[v.key()] = true
+		e.texts += len(c.entries[i].texts)
+		before := slices.Concat(c.pattern[:at], v[:from])
+		if len(before) > 0 && before[len(before)-1].isPlaceholder() {
+			e.afterNumber = true
+		}
+		endings[i] = e
+	}
+	needed := max(minTexts, countTexts(c.entries)/rarest)
+	for _, e := range endings {
+		followsValues := e != nil && (e.afterNumber || len(e.values) >= minTexts)
+		if followsValues && e.texts >= needed {
+			return c.divide(func(i int) bool { return endings[i] == e })
 		}
 	}
-	return nil
+	return nil, nil
+}
+
+// lastNegation returns the index of the last negation in p, or -1.
+func (p pattern) lastNegation() int {
+	for at, t := range slices.Backward(p) {
+		if slices.Contains(negationTokens, t) {
+			return at
+		}
+	}
+	return -1
 }

@@ -42,7 +42,7 @@ func (c cluster) split() (first, second []*entry) {
 		if values == nil {
 			continue
 		}
-		if negated, others := c.splitNegated(values); negated != nil {
+		if negated, others := c.splitNegated(at, values); negated != nil {
 			return negated, others
 		}
 		front, back := edge{at: at, counts: map[token]int{}}, edge{at: at, counts: map[token]int{}}

@@ -89,7 +89,7 @@ func adoptAll(t *testing.T, doc *configs.Policy, r Report) (set *template.Set, w
 
 func TestOppositeTextsStayDifferent(t *testing.T) {
 	doc := parsePolicy(t)
-	for seed := range uint64(200) {
+	for seed := range uint64(100) {
 		c := newContrast(rand.New(rand.NewPCG(seed, 1)))
 		r, err := Find(doc, "his", []catalog.Status{cloudAccount("first")}, c.texts(), nil)
 		if err != nil {

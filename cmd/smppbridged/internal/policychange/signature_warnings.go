@@ -23,13 +23,12 @@ type replacement struct {
 // warnings says which messages would lose a label, would not arrive with the new signature, or would cost more.
 func (c *replacement) warnings() (list []string) {
 	earlierUse, wasReplaced := c.before.SignatureReplacements()[c.former]
-	isNew := !wasReplaced && !slices.Contains(c.before.Signatures, c.former)
-	if isNew || c.formerIsAbsent() {
-		list = append(list, c.words.Text("replace.hides", c.former))
-	}
-	if isNew {
-		list = append(list, c.words.Text("replace.keep_label", c.former))
-		list = append(list, c.words.Text("replace.not_in_policy", c.former, c.words.Names(c.after.Signatures)))
+	hides := c.words.Text("replace.hides", c.former)
+	if !wasReplaced && !slices.Contains(c.before.Signatures, c.former) {
+		unknown := c.words.Text("replace.not_in_policy", c.former, c.words.Names(c.after.Signatures))
+		list = append(list, unknown+" "+hides+" "+c.words.Text("replace.keep_label", c.former))
+	} else if c.formerIsAbsent() {
+		list = append(list, hides)
 	}
 	routes := slices.DeleteFunc(slices.Clone(c.after.Routes), func(r configs.Route) bool { return !allows(r.Signatures, c.use) })
 	if len(routes) == 0 {
