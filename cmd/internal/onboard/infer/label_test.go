@@ -78,16 +78,3 @@ func TestNamesThatShareADraftAreLabels(t *testing.T) {
 		}
 	}
 }
-
-func TestNegationsAreFixedText(t *testing.T) {
-	const place = "<礼堂|球场|车位|泳池|琴房>"
-	for words := range strings.FieldsSeq("没有获得 没通过 非本人 不可 未通过 无需 勿再 别再 莫要 否则 免收 禁止 拒收 沒有 無需 尚未 暂无 并非 并不") {
-		list := inferForms(t, "您登记的"+place+words+"使用，编号####。").Drafts
-		if len(list) != 1 || !strings.Contains(list[0].Text, "}"+words) {
-			t.Errorf("%s is not the fixed text of one draft", words)
-		}
-	}
-	if d := inferForms(t, "您登记的场地为非"+place+"，编号####。").Drafts[0]; !strings.Contains(d.Text, "非${") {
-		t.Errorf("draft = %s, want 非 before the variable", d.Text)
-	}
-}

@@ -34,16 +34,22 @@ func (e *edge) add(t token, texts int) {
 // split checks whether the texts of a cluster come from more than one template. If so, it
 // divides them into two groups. Otherwise it returns nil.
 func (c cluster) split() (first, second []*entry) {
-	if countTexts(c.entries) < minEvidence {
-		return nil, nil
-	}
-	var edges []edge
-	for at, values := range c.gapValues() {
+	gaps := c.gapValues()
+	for at, values := range gaps {
 		if values == nil {
 			continue
 		}
 		if negated, others := c.splitNegated(at, values); negated != nil {
 			return negated, others
+		}
+	}
+	if countTexts(c.entries) < minEvidence {
+		return nil, nil
+	}
+	var edges []edge
+	for at, values := range gaps {
+		if values == nil {
+			continue
 		}
 		front, back := edge{at: at, counts: map[token]int{}}, edge{at: at, counts: map[token]int{}}
 		for i, v := range values {
