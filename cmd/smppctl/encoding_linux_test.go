@@ -27,7 +27,8 @@ func TestGBKTerminal(t *testing.T) {
 	wantParts(t, n.onTerminal("help"), gbk("常用命令"))
 	wantParts(t, n.onTerminal("find --help"), gbk("用法："), gbk("# 手机号后四位"), gbk("（默认：table）"))
 	wantParts(t, n.onTerminal("account"), gbk("更换账号密码"))
-	for _, english := range []string{"find --help --lang en", "help find --lang en", "trace --help"} {
+	wantParts(t, n.onTerminal("help all"), gbk("维护节点："), gbk("排空节点"), gbk("其他命令："))
+	for _, english := range []string{"find --help --lang en", "help find --lang en", "help all --lang en"} {
 		wantParts(t, n.onTerminal(english), "Usage:")
 	}
 

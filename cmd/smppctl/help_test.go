@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/spf13/cobra"
 	"go.yaml.in/yaml/v3"
 
 	"smppbridge/cmd/internal/wording"
@@ -25,8 +26,16 @@ func TestEachHelpTextHasItsChinese(t *testing.T) {
 	const file = "cmd/internal/wording/help.yaml"
 	flagName := regexp.MustCompile(`--[a-z][a-z\d-]*`)
 	used := map[string]bool{}
-	for _, cmd := range translatedCommands(newRoot()) {
+	shellCommand := regexp.MustCompile(`^\s+(smppctl|source|echo|tshark) .*\n?$`)
+	root := newRoot()
+	root.InitDefaultVersionFlag()
+	commands := []*cobra.Command{root}
+	walkCommands(root, func(cmd *cobra.Command) { commands = append(commands, cmd) })
+	for _, cmd := range commands {
 		check := func(english string) string {
+			if shellCommand.MatchString(english) {
+				return english
+			}
 			key, chinese := cli.OneLine(english), wording.Languages()["zh"].Help(english)
 			if chinese == english && !used[key] {
 				t.Errorf("%s: translate this line, and add it to %s:\n%q: 中文", cmd.CommandPath(), file, key)

@@ -13,23 +13,7 @@ import (
 	"smppbridge/cmd/smppctl/internal/cli"
 )
 
-// translatedCommands returns the commands whose help exists in Chinese: "send", "resend", "kept",
-// "signature", "backup", the daily commands, and the whole groups of these.
-func translatedCommands(root *cobra.Command) (commands []*cobra.Command) {
-	names := []string{"send", "resend", "kept", "signature", "backup"}
-	for _, example := range dailyCommands {
-		names = append(names, strings.Fields(example)[0])
-	}
-	for _, cmd := range root.Commands() {
-		if slices.Contains(names, cmd.Name()) {
-			commands = append(commands, cmd)
-			commands = append(commands, cmd.Commands()...)
-		}
-	}
-	return commands
-}
-
-// addTranslatedHelp makes the translatedCommands show their help in the terminal's language.
+// addTranslatedHelp makes every command show its help in the terminal's language.
 func addTranslatedHelp(root *cobra.Command) {
 	english := root.HelpFunc()
 	root.SetHelpFunc(func(cmd *cobra.Command, args []string) {
@@ -37,7 +21,7 @@ func addTranslatedHelp(root *cobra.Command) {
 		if root.Flag("lang").Changed { // "help COMMAND --lang zh" does not set the command's own flag.
 			words = cli.ScreenLanguage(root)
 		}
-		if words.Code == cli.English || !slices.Contains(translatedCommands(root), cmd) {
+		if words.Code == cli.English {
 			english(cmd, args)
 			return
 		}
@@ -81,13 +65,22 @@ func (p helpPage) printExamples(cmd *cobra.Command) {
 }
 
 func (p helpPage) printSubcommands(cmd *cobra.Command) {
+	ungrouped := "Available Commands:"
+	for _, group := range cmd.Groups() {
+		p.printGroup(cmd, group.ID, group.Title)
+		ungrouped = "Additional Commands:"
+	}
+	p.printGroup(cmd, "", ungrouped)
+}
+
+func (p helpPage) printGroup(cmd *cobra.Command, id, heading string) {
 	table := cli.NewTable(p.out)
 	for _, sub := range cmd.Commands() {
-		if sub.IsAvailableCommand() {
+		if sub.IsAvailableCommand() && sub.GroupID == id {
 			table.Rowf("  %s\t%s", sub.Name(), p.translate(sub.Short))
 		}
 	}
-	p.printTable("Available Commands:", table)
+	p.printTable(heading, table)
 }
 
 func (p helpPage) printFlags(heading string, flags *pflag.FlagSet) {

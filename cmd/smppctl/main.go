@@ -129,8 +129,8 @@ func newRoot() *cobra.Command {
 	addCompletions(root)
 	acceptOldFlagNames(root)
 	addUsageToErrors(root)
-	addShortHelp(root)
 	addTranslatedHelp(root)
+	addShortHelp(root)
 	root.SetVersionTemplate("smppctl {{.Version}}\n")
 	return root
 }

@@ -18,6 +18,80 @@
 'file with a token (default: SMPPCTL_TOKEN, or the token that login saved)': '令牌文件（默认：SMPPCTL_TOKEN，或 login 保存的令牌）'
 'print the node''s response as JSON': '以 JSON 输出节点的响应'
 
+# The list of all commands.
+'Manage and inspect smppbridge. Begin with "smppctl status", or open the web console, by default at http://127.0.0.1:9775/. To start a demo node, run "smppbridged dev".': |-
+  管理和查看 smppbridge。网页控制台默认位于 http://127.0.0.1:9775/
+  查看节点概况：
+    smppctl status
+  启动演示节点：
+    smppbridged dev
+'Commands share these flags, where they apply: --http the node''s admin listener --account, --phone an account''s system_id, and a phone number --since, --before a time such as today, 10:00, 2026-01-05 or 30m, in UTC+8 --unmasked show full phone numbers --json print JSON; exports also have --format csv --dry-run, --yes only show a change, or make it without confirmation --lang en or zh (中文); every command accepts it, and the daily ones respond in Chinese': |-
+  各命令通用的选项（以适用为限）：
+    --http              节点的管理端口
+    --account, --phone  账号的 system_id、手机号
+    --since, --before   时间（UTC+8），例如 today、10:00、2026-01-05 或 30m
+    --unmasked          显示完整手机号
+    --json              输出 JSON；导出时还可用 --format csv
+    --dry-run, --yes    只预览变更；不经确认直接变更
+    --lang              en 或 zh（中文）；帮助和常用命令的输出都有中文
+'Show the limits, binds and problems of accounts': '查看账号的限额、绑定和问题'
+'List changes, logins and views of unmasked phone numbers': '查看操作记录：变更、登录和查看完整手机号'
+'Back up the state, the journal and the configuration, once or on a schedule': '备份状态、短信记录和配置，可定时执行'
+'Show the segments and cost of each account in a month': '查看各账号某个月的拆分条数和费用'
+'List the bound sessions of all nodes': '列出所有节点上已绑定的会话'
+'Cancel the waiting messages of an account': '撤销某个账号等待中的短信'
+'Show and manage the members of a cluster': '查看和管理集群成员'
+'Compare routes by delivery rate, delivery latency and cost': '比较各通道的送达率、送达耗时和费用'
+'Generate the autocompletion script for the specified shell': '生成指定 shell 的自动补全脚本'
+'Check the configuration of a node': '检查节点配置'
+'Show delivery statistics, or the reasons why messages failed': '统计送达情况或失败原因'
+'List or remove the phone numbers that are refused as nonexistent': '查看空号名单，或将号码移出'
+'Check whether a node can work on this machine, and say what to do': '检查本机能否运行节点，并给出处理建议'
+'Move a node''s clients and leadership to other nodes': '排空节点，将客户端和主节点角色移交给其他节点'
+'Search the message history (journal), or export it': '查找或导出短信记录'
+'Hide or erase the journal''s records of a phone number': '隐藏或删除某个手机号的短信记录'
+'Read a password from standard input and print its password_hash for a policy': '从标准输入读取密码，输出策略所用的 password_hash'
+'Convert a configuration of Kannel or Jasmin into a policy': '将 Kannel 或 Jasmin 的配置转换为策略'
+'List the incoming messages that belong to no account': '列出无对应账号的上行短信'
+'Set up a node from an AccessKey, without an editor': '用 AccessKey 初始化节点，无需编辑文件'
+'Show the journal''s days, size and gaps, and whether the nodes agree': '查看短信记录的天数、大小、缺失，以及各节点是否一致'
+'Manage an account''s keys for webhooks and the HTTP API, and its CMPP secret': '管理账号的 Webhook 和 HTTP 接口密钥，以及 CMPP 密钥'
+'Log in, and save a token for the other commands': '登录并保存令牌，供其他命令使用'
+'Show one node''s log level, or change it for a limited time': '查看或临时修改某个节点的日志级别'
+'Revoke and delete the token that login saved': '吊销并删除登录时保存的令牌'
+'Test chat group notifications': '测试群机器人通知'
+'Show and change an account''s opt-out list': '查看和修改账号的退订名单'
+'Show how each result code of the SMS API is handled': '查看短信 API 各返回码的处理方式'
+'Pause all sending, or an account, a template, a route or a prefix': '暂停全部发送，或某个账号、模板、通道、号段'
+'List the paused accounts, templates, routes and prefixes': '列出已暂停的账号、模板、通道和号段'
+'Show, check or change the cluster''s policy': '查看、检查或修改集群的策略'
+'List or set the prices that bills and budgets use': '查看或设置账单和预算所用的单价'
+'List the current problems of the cluster': '列出集群当前的问题'
+'Compare a day''s message counts with Alibaba Cloud''s statistics': '将某天的短信条数与阿里云的统计对账'
+'Send delivery receipts again': '重发回执'
+'Send failed messages again': '重发失败短信'
+'Resume all sending, or an account, a template, a route or a prefix': '恢复全部发送，或某个账号、模板、通道、号段'
+'Show the state of each route': '查看各通道的状态'
+'Send one message as an ESME and wait for its delivery receipt, or send in bulk': '以客户端身份发送一条短信并等待回执，或按名单群发'
+'Watch the backlog and the busiest accounts': '实时查看积压情况和最繁忙的账号'
+'Record the PDUs of an account or phone number for Wireshark': '对某个账号或手机号抓包，供 Wireshark 分析'
+'List the messages whose API call has an unknown outcome': '列出待核实（API 调用结果不明）的短信'
+'Make a drained node serve clients again': '结束排空，让节点重新为客户端服务'
+'Manage the users of the admin listener': '管理控制台和管理端口的用户'
+'Print the version and the commit it was built from': '显示版本及构建所用的提交'
+'Explain the state of a message, and list its steps': '解释某条短信的状态，并列出处理过程'
+'version for smppctl': '显示 smppctl 的版本'
+'Set up:': '安装与配置：'
+'Log in and manage users:': '登录与用户管理：'
+'Send:': '发送：'
+'Watch:': '监控：'
+'Find and count messages:': '查找与统计短信：'
+'Investigate problems:': '排查问题：'
+'Pause and resume sending:': '暂停与恢复发送：'
+'Handle requests of recipients:': '处理客户的请求：'
+'Maintain nodes:': '维护节点：'
+'Additional Commands:': '其他命令：'
+
 # account and accounts
 'List, add, change or remove accounts': '查看、添加、修改或删除账号'
 'Add an account, and print its password once': '添加账号，密码仅显示一次'
@@ -80,6 +154,14 @@
   值留空即恢复默认。system_id、密码哈希和 default_msg_ids 须直接编辑策略。
 'apply the change even if queued messages will not be delivered': '即使等待中的短信因此无法送达，也执行变更'
 
+# audit
+'List the audit log of the cluster, oldest first. Times are UTC+8. A name in brackets was not logged in. A failed action has a second entry, with its HTTP status. A terminal shows only that one.': |-
+  列出集群的操作记录，最早的在前，时间为 UTC+8。名称带括号表示未登录。
+  失败的操作另有一条带 HTTP 状态码的记录，终端上只显示这一条。
+'only entries before this time': '只看此时间之前的记录'
+'only entries from this time on, such as yesterday or 2026-01-05': '只看此时间及之后的记录，例如 yesterday 或 2026-01-05'
+'only entries of this user': '只看该用户的记录'
+
 # backup
 'Back up the state, the journal and the configuration to DIR, which must exist. Use another disk or a network share, and one folder for each node. The files contain credentials and phone numbers.': |-
   把状态、短信记录和配置备份到 DIR，该目录必须已经存在。请使用另一块磁盘或网络存储，
@@ -111,6 +193,209 @@
 'short for --format jsonl': '--format jsonl 的简写'
 '"this", "last", or a month such as 2026-01': 'this（本月）、last（上月），或 2026-01 这样的月份'
 
+# binds
+'List the bound sessions of all nodes, or only those of one account. You can send the command to any node. PENDING is the number of the client''s requests without a response, and the session''s window.': |-
+  列出所有节点上已绑定的会话，也可只看某个账号。可对任意节点执行。
+  “待应答”是客户端尚未得到响应的请求数，以及会话的滑动窗口。
+
+# cancel
+'Cancel the messages of an ESME account that wait to be sent or wait for their remaining parts. Use --template, --class, --route and --before to select only some of them.': |-
+  撤销某个账号等待发送或等待其余分段的短信。
+  可用 --template、--class、--route 和 --before 缩小范围。
+'The command counts the messages and asks for confirmation, unless you pass --yes. It does not cancel messages that arrive after the count or that are already being sent. ESMEs get the delivery receipts that they requested, as after cancel_sm.': |-
+  先统计条数并请您确认，加 --yes 则不再询问。统计之后提交的短信和正在发送的短信
+  不会撤销。与 cancel_sm 一样，客户端会收到所请求的回执。
+'To keep new messages from being sent, pause the account first.': '如果新提交的短信也不应发出，请先暂停该账号。'
+'With --outbox, the command drops the receipts and replies that the account''s client has not fetched, and cancels no message.': '加 --outbox 则改为丢弃客户端尚未接收的回执和上行短信，不撤销任何短信。'
+'only messages whose template has this class': '仅限模板属于该类别的短信'
+'drop the waiting receipts and replies instead': '改为丢弃待推送的回执和上行短信'
+'only messages for which this is the only possible route': '仅限只能走该通道的短信'
+
+# cluster
+'Show and manage the members of a cluster.': '查看和管理集群成员。'
+'You can send these commands to any member, which forwards changes to the leader. Send "leave" to the node that should leave, and run "add" on a member''s own machine.': |-
+  这些命令可对任意成员执行，变更会转交给主节点。
+  但 leave 须对要退出的节点执行，add 须在某个成员所在的机器上运行。
+'Set up new nodes on other machines and add them, or replace a failed node': '在其他机器上初始化并添加新节点，或替换故障节点'
+'Create a CA and certificates for the nodes of a cluster': '为集群节点创建 CA 和证书'
+'Add a running node to the cluster': '将运行中的节点加入集群'
+'Make a node drain its sessions, leave the cluster permanently and exit': '让节点排空会话，永久退出集群并停止运行'
+'Remove a member from the cluster, even if it is down': '从集群中移除成员，即使它已停机'
+'Back up the state of a running cluster': '备份运行中集群的状态'
+'Print the cluster as a node sees it': '显示某个节点所见的集群状态'
+'Transfer leadership to NODE, or to the most up-to-date member': '将主节点切换为 NODE，或数据最新的成员'
+'Set up new nodes on other machines, and add them to this node''s cluster. Run the command on a member, as the owner of its files. HOST is the address at which the members reach the new machine. PORT is its cluster port, by default 7775.': |-
+  在其他机器上初始化新节点，并加入本节点的集群。请在某个成员上，
+  以节点文件属主的身份运行。HOST 是各成员访问新机器所用的地址，
+  PORT 是它的集群端口，默认为 7775。
+'The command prints one token for each machine. There, run "smppctl init --join" and paste the token. The machine gets this node''s configuration and secrets over TLS, and checks them. No machine writes until all have passed. A token works once, and only while this command runs.': |-
+  命令会为每台机器生成一个令牌。请在对应的机器上运行以下命令，并粘贴令牌：
+    smppctl init --join
+  新机器通过 TLS 获取并检查本节点的配置和密钥。所有机器都通过检查后才写入文件。
+  令牌只能用一次，且仅在本命令运行期间有效。
+'A node that runs alone gets a certificate, which all nodes share for ten years, and restarts once. The CA''s key is not kept. A retired disk therefore holds a valid key: wipe it, or replace the CA as "smppctl cluster certs --help" describes.': |-
+  单机运行的节点会获得一份证书并重启一次。该证书由所有节点共用，有效期十年。
+  CA 的私钥不会保留。淘汰的磁盘上因此仍有有效的密钥，请擦除磁盘，或更换 CA：
+    smppctl cluster certs --help
+'A new node gets no vote until it can connect to the leader. While this node is the only voter, --advertise corrects its address. The command fails if a new node and another running member cannot reach each other.': |-
+  新节点能连上主节点后才有投票权。本节点是唯一的投票节点时，可用 --advertise
+  更正它的地址。如果新节点与其他运行中的成员无法互通，命令会失败。
+'To replace a failed node, give its name with the new address. An interrupted command can be run again.': '如要替换故障节点，请给出它的节点名和新地址。命令中断后可以重新运行。'
+'replaces the dead n2': '替换故障的 n2'
+'HOST:PORT at which the others reach this node, while it is the only voter (default: the address from which it reaches them)': '其他节点访问本节点的 HOST:PORT，仅限本节点是唯一的投票节点时（默认：本节点访问它们所用的地址）'
+'this node''s configuration file': '本节点的配置文件'
+'check this node and the arguments, but change nothing': '只检查本节点和参数，不做改动'
+'allow a cluster of two, which stops when either node stops': '允许两节点集群；任意一个节点停止，集群即停止服务'
+'how long the tokens are valid, and how long to wait for the votes': '令牌的有效期，也是等待投票权的时限'
+'Create a CA and certificates for the nodes of a cluster. Use this command if you have no CA.': '为集群节点创建 CA 和证书。没有自己的 CA 时可用本命令。'
+'Each NODE is a node_id. You can add the addresses and host names that other nodes dial, so that the certificate includes them: n1=10.0.0.1,host1.': |-
+  NODE 是节点的 node_id。可附上其他节点连接它所用的地址和主机名，
+  以便写入证书，例如 n1=10.0.0.1,host1。
+'The command writes NODE.crt and NODE.key to DIR. It also writes ca.crt and ca.key if they do not exist. Each node needs its own two files and ca.crt. Anyone with ca.key can join the cluster and read every message, so do not copy it to the nodes. Keep DIR in a safe place.': |-
+  命令将 NODE.crt 和 NODE.key 写入 DIR；没有 ca.crt 和 ca.key 时一并创建。
+  每个节点需要自己的两个文件和 ca.crt。持有 ca.key 就能加入集群并读取全部短信，
+  所以不要将它复制到节点上。请妥善保管 DIR。
+'Add a node: smppctl cluster certs --dir DIR n4=10.0.0.4 Renew a certificate: smppctl cluster certs --dir DIR --renew n1=10.0.0.1': |-
+  添加节点：
+    smppctl cluster certs --dir DIR n4=10.0.0.4
+  续期证书：
+    smppctl cluster certs --dir DIR --renew n1=10.0.0.1
+'Then copy the files to the node. A node reloads changed files within seconds, or immediately on SIGHUP. Open connections stay open. If the new files would make the node''s own certificate invalid, the node keeps the old ones and logs the reason.': |-
+  然后将文件复制到节点。节点会在几秒内重新加载有变动的文件，收到 SIGHUP 则
+  立即加载，已有连接不受影响。如果新文件会使节点自己的证书失效，
+  节点会沿用旧文件，并在日志中记录原因。
+'To replace the CA without downtime: 1. Run: smppctl cluster certs --dir NEW n1=... n2=... n3=... 2. Run: cat DIR/ca.crt NEW/ca.crt > both.crt Copy both.crt to every node as its ca_file. 3. Wait until every node has logged "certificates reloaded". Copy each node''s .crt and .key from NEW to that node. 4. Wait for the same log message again. Copy NEW/ca.crt to every node as its ca_file.': |-
+  不停机更换 CA：
+    1. 创建新的 CA 和证书：
+       smppctl cluster certs --dir NEW n1=... n2=... n3=...
+    2. 合并新旧 CA，再将 both.crt 复制到各节点作为 ca_file：
+       cat DIR/ca.crt NEW/ca.crt > both.crt
+    3. 等所有节点的日志都出现“certificates reloaded”，
+       再将 NEW 中各节点的 .crt 和 .key 复制到对应的节点。
+    4. 等这条日志再次出现，再将 NEW/ca.crt 复制到各节点作为 ca_file。
+'After "smppctl cluster add", the old CA is cluster_ca.crt beside the configuration. To keep using that command, create one certificate for the NODE smppbridge-shared in step 1. In step 3, copy it to every node as cluster.crt and cluster_key. If systemd passes the key, restart the nodes one by one.': |-
+  用 cluster add 建立的集群，旧 CA 是配置文件旁的 cluster_ca.crt。
+  如要继续使用该命令，请在第 1 步只创建一份证书，NODE 填 smppbridge-shared；
+  在第 3 步将它复制到各节点，命名为 cluster.crt 和 cluster_key。
+  如果私钥由 systemd 传入，请逐个重启节点。
+'After step 4, certificates of the old CA cannot open new connections. Existing connections stay open. If a key was stolen, restart the nodes one by one to close them.': |-
+  第 4 步之后，旧 CA 的证书无法再建立连接，但已有连接不会断开。
+  如果私钥已泄露，请逐个重启节点以断开这些连接。
+'validity of the node certificates, in days': '节点证书的有效天数'
+'directory for the CA, certificates and keys': '存放 CA、证书和私钥的目录'
+'replace the existing certificates and keys of these nodes': '替换这些节点现有的证书和私钥'
+'Add a node to the cluster. Start the node first, with bootstrap: false and an empty data_dir. NODE is its node_id. ADDR is its cluster.advertise, or its cluster.listen if advertise is not set.': |-
+  将节点加入集群。请先以 bootstrap: false 和空的 data_dir 启动该节点。
+  NODE 是它的 node_id，ADDR 是它的 cluster.advertise，未设置时为 cluster.listen。
+'The node receives the cluster''s state and gets a vote when it has caught up and can connect to the leader. The command waits for the vote. Ctrl-C ends only the wait; the node continues to join.': |-
+  节点会接收集群的状态，同步完成且能连上主节点后获得投票权，命令一直等到此时。
+  Ctrl-C 只结束等待，节点仍会继续加入。
+'Run this command for an existing member in these cases: - Its address has changed. The command is refused while a node with the same node_id runs at the old address. - Its data_dir was emptied. The member has no vote until you join it again.': |-
+  现有成员在以下情况下也要执行本命令：
+    - 地址已变更。如果旧地址上仍有同一 node_id 的节点在运行，命令会被拒绝。
+    - data_dir 已清空。重新加入之前，该成员没有投票权。
+'do not wait until the node has a vote': '不等待节点获得投票权'
+'how long to wait for the vote': '等待投票权的时限'
+'Make the node at --http leave its cluster permanently. The node hands over leadership, responds to pending requests, unbinds its ESMEs, leaves, and exits with 0. It checks with the leader first: if the remaining members would have no quorum, nothing changes.': |-
+  让 --http 所指的节点永久退出集群。节点会移交主节点角色、响应未完成的请求、
+  解除客户端的绑定，然后退出集群并停止运行，退出码为 0。
+  节点会先向主节点核实：如果其余成员无法构成多数，则不做任何改动。
+'Empty the node''s data_dir before you join it again.': '重新加入之前，须清空该节点的 data_dir。'
+'For maintenance, just stop the node. It stays a member and catches up when it starts again.': '如果只是维护，停止节点即可。它仍是成员，再次启动后会自动同步。'
+'Remove a member that is down or will not come back. For a running node, use "smppctl cluster leave", which drains its sessions first.': |-
+  移除已停机或不再恢复的成员。运行中的节点请改用以下命令，它会先排空会话：
+    smppctl cluster leave
+'The binds of the removed node become invalid immediately. A restart does not make it a member again. Empty its data_dir before you join it again.': |-
+  被移除节点上的绑定立即失效，重启也不会使它恢复为成员。
+  重新加入之前，须清空它的 data_dir。
+'Write a backup of the cluster''s state to FILE, which must not exist. The node at --http supplies the state. The file contains message texts and phone numbers, so it gets mode 0600. "smppctl backup" also saves the journal and the configuration.': |-
+  将集群状态备份到 FILE，该文件不能已经存在。状态取自 --http 所指的节点。
+  文件含有短信内容和手机号，因此权限为 0600。如要同时备份短信记录和配置，参见：
+    smppctl backup --help
+'To restore a cluster that has lost all its data, run: smppbridged recover --backup FILE': |-
+  集群的数据全部丢失时，用以下命令恢复：
+    smppbridged recover --backup FILE
+'Print the cluster as the node at --http sees it.': '显示 --http 所指节点所见的集群状态。'
+'HEARD time since the member last responded to this node BEHIND number of log entries by which the member lags the most up-to-date member CLOCK how far the member''s clock is ahead of this node''s clock VERSION highest cluster version that the member supports; cluster.hold_version keeps it from rising PROGRAM version and commit of the member''s smppbridged; only on a terminal, while all members respond': |2-
+    距上次响应    距该成员上次响应本节点的时间
+    待同步日志数  比数据最新的成员落后多少条日志
+    时钟偏差      该成员的时钟比本节点快多少
+    版本          该成员支持的最高集群版本；cluster.hold_version 可阻止它升高
+    程序版本      smppbridged 的版本和提交；仅在终端上且所有成员都有响应时显示
+'The cluster version rises when all members support a higher one. Each recovery raises the epoch and starts a new lineage. Nodes with different lineages belong to different clusters, even if the clusters have the same name.': |-
+  所有成员都支持更高的版本时，集群版本随之升高。每次灾难恢复都会使纪元增加，
+  并开始新的谱系。谱系不同的节点属于不同的集群，即使集群同名。
+'Warnings go to standard error and change no exit code. They report a two-node cluster, and each member that cannot send, whose settings differ, or that cannot reach another running member.': |-
+  警告输出到标准错误，不影响退出码。集群只有两个节点，或者有成员无法发送、
+  配置不一致、连不上其他运行中的成员时，都会给出警告。
+'Exit codes with --check: 0 healthy: there is a leader, and all members are ready, vote and are up to date 1 unknown: the node did not respond 2 degraded: messages are accepted, but a member is down, drained, behind or without a vote 3 unavailable: the node reaches no member that accepts messages': |-
+  加 --check 时的退出码：
+    0  健康：有主节点，所有成员都已就绪、有投票权且已同步
+    1  未知：节点没有响应
+    2  降级：仍可受理短信，但有成员停机、已排空、落后或没有投票权
+    3  不可用：该节点连不上任何可受理短信的成员
+'report the cluster''s health in the exit code': '用退出码表示集群的健康状况'
+
+# compare
+'Compare the routes that sent the selected messages. A message counts for its last route.': '比较发送所选短信的各个通道。每条短信计入它最后使用的通道。'
+'TRAFFIC the route''s share of the compared messages ENDED messages in a final state SHARE delivered messages as a share of ENDED HANDSET_S average seconds from acceptance to delivery COST from --price, or else from the "cost" of the route or class in the policy PER_DELIVERED COST divided by the number of delivered messages NOTE "delivers less" if SHARE is below that of another route by more than chance explains': |2-
+    TRAFFIC        该通道在所比较的短信中的占比
+    ENDED          已有最终状态的条数
+    SHARE          送达率，即已送达条数占 ENDED 的比例
+    HANDSET_S      从受理到送达的平均秒数
+    COST           费用，按 --price 计算，未指定时按策略中通道或类别的 cost
+    PER_DELIVERED  COST 除以已送达条数
+    NOTE           送达率低于另一通道且超出随机波动时，显示“delivers less”
+'price of one segment on a route, as ROUTE=PRICE; can be repeated': '某通道每个拆分条的单价，写作 ROUTE=PRICE；可多次指定'
+'ignore templates that only one route has sent': '忽略只有一个通道发送过的模板'
+
+# completion
+'Generate the autocompletion script for smppctl for the specified shell. See each sub-command''s help for details on how to use the generated script.': '为指定的 shell 生成 smppctl 的自动补全脚本。用法见各子命令的帮助。'
+'Generate the autocompletion script for bash': '生成 bash 的自动补全脚本'
+'Generate the autocompletion script for fish': '生成 fish 的自动补全脚本'
+'Generate the autocompletion script for powershell': '生成 PowerShell 的自动补全脚本'
+'Generate the autocompletion script for zsh': '生成 zsh 的自动补全脚本'
+'Generate the autocompletion script for the bash shell.': '生成 bash 的自动补全脚本。'
+'This script depends on the ''bash-completion'' package. If it is not installed already, you can install it via your OS''s package manager.': '该脚本依赖 bash-completion 软件包。如未安装，请用系统的包管理器安装。'
+'To load completions in your current shell session:': '在当前 shell 中启用补全：'
+'To load completions for every new session, execute once:': '如要在今后的每个 shell 中启用补全，请执行一次：'
+'#### Linux:': 'Linux 系统：'
+'#### macOS:': 'macOS 系统：'
+'You will need to start a new shell for this setup to take effect.': '重新打开 shell 后生效。'
+'disable completion descriptions': '补全时不显示说明'
+'Generate the autocompletion script for the fish shell.': '生成 fish 的自动补全脚本。'
+'Generate the autocompletion script for powershell.': '生成 PowerShell 的自动补全脚本。'
+'To load completions for every new session, add the output of the above command to your powershell profile.': '如要在今后的每个会话中启用补全，请将上述命令的输出加入 PowerShell 配置文件。'
+'Generate the autocompletion script for the zsh shell.': '生成 zsh 的自动补全脚本。'
+'If shell completion is not already enabled in your environment you will need to enable it. You can execute the following once:': '如果 shell 尚未开启补全功能，请先执行一次：'
+
+# config
+'Check a node''s configuration, policy, keys and certificates': '检查节点的配置、策略、密钥和证书'
+'Read a node''s configuration, policy, keys and certificates as a starting node does, and report the errors. A warning reports each part that can be checked only in the service''s environment.': |-
+  像节点启动时那样读取配置、策略、密钥和证书，并报告错误。
+  只能在服务的运行环境中检查的部分，会逐项给出警告。
+'The command does not touch ports or the data directory, so the node may be running.': '本命令不占用端口，也不访问数据目录，因此节点运行时也可执行。'
+'skip keys and certificates, and allow a missing policy file; for checks on another machine': '跳过密钥和证书，并允许缺少策略文件；用于在其他机器上检查'
+
+# count
+'Count the messages that match all flags. You can send the command to any node. Messages are grouped by account. With --state failed or unknown, they are grouped by reason.': |-
+  统计符合全部条件的短信。可对任意节点执行。
+  默认按账号分组；--state 为 failed 或 unknown 时按原因分组。
+'ENDED messages in a final state: DELIVERED, FAILED, UNKNOWN or cancelled SHARE DELIVERED as a share of the finalized messages that were not cancelled HANDSET_S average seconds from acceptance to delivery, including any scheduled wait': |2-
+    ENDED      已有最终状态的条数：已送达、失败、结果未知或已撤销
+    SHARE      送达率，即已送达（DELIVERED）占 ENDED 的比例，不计已撤销的短信
+    HANDSET_S  从受理到送达的平均秒数，包括定时发送的等待时间
+'The formats csv and jsonl also have segments, cost, cancelled, free_segments and free_cost.': 'csv 和 jsonl 格式还包含 segments、cost、cancelled、free_segments 和 free_cost。'
+
+# dead-numbers
+'An account with "dead_numbers: refuse" refuses a phone number for 30 days after the number was reported as nonexistent on three different days.': |-
+  账号设置了 dead_numbers: refuse 时，如果某个号码在三个不同的日期被报告为空号，
+  此后 30 天内发往该号码的提交都会被拒绝。
+'List the refused phone numbers': '查看空号名单'
+'Allow phone numbers again': '将号码移出空号名单'
+'the account''s system_id': '账号的 system_id'
+'show full phone numbers': '显示完整手机号'
+
 # doctor
 'Check configuration, clock, ports, certificates, keys, DNS, endpoints, disk and file limit. Compare the policy file with the active policy, and the templates with their approved texts. Each problem comes with advice. The node may be running or not. Only --send sends an SMS.': |-
   检查配置、时钟、端口、证书、密钥、DNS、服务地址、磁盘和文件数上限，
@@ -136,6 +421,18 @@
 'with --send: the template''s code (default: a notification template in the policy)': '配合 --send：模板编号（默认：策略中的一个通知模板）'
 'time limit of each network request': '每个网络请求的超时时间'
 'with --send: ask no questions': '配合 --send：不再询问'
+
+# drain
+'Prepare the node at --http for a stop, and wait until its clients have left.': '排空 --http 所指的节点，为停机做准备，并等待客户端全部离开。'
+'Its /readyz fails immediately, and it hands over the leadership. After --grace, it closes the ports of SMPP and the HTTP API, and unbinds its sessions. Submits that are under way are still accepted.': |-
+  节点的 /readyz 立即返回失败，主节点角色随即移交。经过 --grace 后，节点关闭
+  SMPP 和 HTTP 接口的端口，并解除各会话的绑定。正在处理的提交仍会受理。
+'The node keeps its vote. It stays drained until "smppctl undrain" or a restart, even if this command is interrupted or times out.': |-
+  节点保留投票权。即使本命令中断或超时，节点也保持排空，直到重启或执行：
+    smppctl undrain
+'drain the node even if no other node accepts messages': '即使没有其他节点可受理短信，也排空该节点'
+'time for load balancers to notice that /readyz fails': '留给负载均衡器发现 /readyz 失败的时间'
+'how long to wait for an empty node after the grace period': '宽限期过后，等待节点排空的时限'
 
 # find
 'List the messages that match all flags, newest first. You can send the command to any node. VALUE is a phone number, its last four digits, a message_id, a BizId or the ref of an HTTP request. Write a Msg_Id of CMPP as cmpp:ID, as for smppctl where. A table shows the newest 100, and on a narrow terminal fewer columns. The formats csv and jsonl export all matches, with more columns. Gaps in the journal are reported on standard error.': |-
@@ -172,6 +469,49 @@
 'only messages with this TemplateCode': '仅限使用该模板编号的短信'
 'show full phone numbers, and export stored texts; the node logs the request': '显示完整手机号，并导出已保存的内容；节点会记录此次请求'
 
+# forget
+'Hide the messages, incoming messages and refused submits of a phone number on all nodes. With --now, also erase them from the journal. If that is not possible yet, for example for lack of disk space, the command says why and exits with 1, and the node tries again each minute. The number is also removed from all lists of dead (nonexistent) numbers. Opt-outs and bills stay. Later messages are recorded as usual. This cannot be undone.': |-
+  在所有节点上隐藏某个手机号的短信、上行短信和被拒绝的提交。
+  加 --now 还会将它们从短信记录中删除。如果暂时无法删除（例如磁盘空间不足），
+  命令会说明原因，退出码为 1，节点每分钟重试一次。
+  该号码也会移出所有空号名单。退订名单和账单不变，此后的短信照常记录。
+  此操作无法撤销。
+'The command counts the messages and asks for confirmation. With "-" as PHONE, it reads the number from standard input, and needs --yes.': '先统计条数并请您确认。PHONE 为 - 时从标准输入读取号码，此时须加 --yes。'
+'erase the records immediately instead of at the end of their retention': '立即删除记录，不等保留期结束'
+
+# hash-password
+'Read a password from standard input and print its password_hash for a policy.': '从标准输入读取密码，输出策略所用的 password_hash。'
+'The password is not an argument, because every user of the machine can see arguments. On a terminal, the command prompts for the password and does not show it.': |-
+  密码不通过参数传入，因为本机的所有用户都能看到参数。
+  在终端上会提示输入密码，且不回显。
+
+# help
+'Help provides help for any command in the application. Simply type smppctl help [path to command] for full details.': |-
+  显示任意命令的帮助，例如：
+    smppctl help account add
+  列出全部命令：
+    smppctl help all
+
+# import
+'Convert a configuration of Kannel or Jasmin into a policy.': '将 Kannel 或 Jasmin 的配置转换为策略。'
+'Users become accounts, and upstream SMSCs become routes. A report on standard error lists every other setting with its file and line. The command prints no password, overwrites no file, and does not change a running cluster.': |-
+  用户转换为账号，上游 SMSC 转换为通道。其余配置项连同所在的文件和行号，
+  列在标准错误的报告中。本命令不显示密码，不覆盖文件，也不改动运行中的集群。
+'let Kannel''s HTTP users (sendsms-user) also bind with SMPP': '允许 Kannel 的 HTTP 用户（sendsms-user）也通过 SMPP 绑定'
+'directory for the login files of the upstream SMSCs': '存放上游 SMSC 登录文件的目录'
+'new file for the policy; default: standard output': '将策略写入该新文件（默认：标准输出）'
+'file with a user name and a password on each line': '密码文件，每行一个用户名及其密码'
+'fail and write nothing if the policy allows more than the old gateway': '如果策略比旧网关更宽松，则报错且不写入任何文件'
+
+# incoming
+'List the incoming (MO) messages that belong to no ESME account, oldest first. They are kept for 72 hours. Opt-outs among these messages are already active: see "smppctl optout list".': |-
+  列出无对应账号的上行短信，最早的在前。这些短信保留 72 小时。
+  其中的退订已经生效，可用以下命令查看：
+    smppctl optout list --account ACCOUNT
+'print JSON': '输出 JSON'
+'print at most this many messages': '最多输出的条数'
+'show full phone numbers and the texts': '显示完整手机号和短信内容'
+
 # init
 'Set up a node from an AccessKey of Alibaba Cloud. The command checks the key, fetches the approved signatures and templates, and writes the configuration, the policy and the secrets. It sends no SMS.': |-
   用阿里云的 AccessKey 初始化节点：验证密钥，获取审核通过的签名和模板，
@@ -204,6 +544,14 @@
 'signature for messages that have none (default: the first that the carriers have registered)': '内容不带签名时所用的签名（默认：第一个已在运营商报备的）'
 'ask no questions': '不再询问'
 
+# journal
+'Copy the journal''s changed days to a directory': '将有变动的各天短信记录复制到目录'
+'print the node''s response as JSON, with each day': '以 JSON 输出节点的响应，包含每一天的数据'
+'Copy the days that changed since the last backup to DIR. The files contain full phone numbers, so they get mode 0600. Keep them on encrypted storage. The command never deletes old days.': |-
+  将上次备份后有变动的各天短信记录复制到 DIR。文件含有完整手机号，
+  因此权限为 0600，请保存在加密的存储上。本命令不会删除旧的记录。
+'To restore, put a copy of DIR at journal/restore in a node''s data directory.': '恢复时，将 DIR 复制为节点数据目录下的 journal/restore。'
+
 # kept
 'List or discard the pending kept messages': '查看或丢弃待处理的暂存短信'
 'List an account''s pending kept messages, by wording': '按措辞列出账号待处理的暂存短信'
@@ -217,6 +565,89 @@
   丢弃某种措辞的暂存短信，丢弃后不会再发出。WORDING 是它在 smppctl kept list
   中的编号，列出之后才暂存的短信不受影响。需要 admin 角色；先显示措辞，确认后才丢弃。
 'reason, for the audit log': '原因，写入操作记录'
+
+# key
+'Read the secret of a CMPP account from standard input and store it': '从标准输入读取并保存 CMPP 账号的密钥'
+'Create a key and print it once': '创建密钥，仅显示一次'
+'Disable all keys of an account immediately': '立即停用账号的全部密钥'
+'Read the shared secret of an account with "protocol: cmpp" from standard input and store it. The secret cannot be shown again. The previous secret stays valid for 24 hours.': |-
+  从标准输入读取并保存 CMPP 账号（protocol: cmpp）的共享密钥。
+  密钥此后无法再查看。旧密钥在 24 小时内继续有效。
+'revoke the previous secrets immediately': '立即停用旧密钥'
+'Create a random key for an account and print it. The key cannot be shown again. The previous key stays valid for 24 hours. During this time, webhooks carry both signatures.': |-
+  为账号生成随机密钥，仅显示一次。旧密钥在 24 小时内继续有效，
+  在此期间，Webhook 请求同时带有新旧两个签名。
+'Disable all keys of an account immediately. Signed requests are refused, and webhook events wait for a new key. The account''s password stays valid.': |-
+  立即停用账号的全部密钥。带签名的请求将被拒绝，Webhook 事件要等有了新密钥
+  才会推送。账号的密码仍然有效。
+
+# login
+'Ask for name and password, and save a token for 12 hours in ~/.config/smppbridge/token. The other commands send this token only to the address of the login.': |-
+  询问用户名和密码，将有效期 12 小时的令牌保存到 ~/.config/smppbridge/token。
+  其他命令只会把该令牌发往登录时的地址。
+'With OpenID Connect, open /login/oidc of the admin listener in a browser. Then run this command with --token, and paste the token from that page.': |-
+  使用 OpenID Connect 时，请先在浏览器中打开管理端口的 /login/oidc，
+  再加 --token 运行本命令，并粘贴页面上的令牌。
+'ask for a token instead of name and password': '输入令牌，而不是用户名和密码'
+
+# loglevel
+'Show or change the log level of the node at --http. The node returns to its configured level when the time is over, after "reset", and after a restart.': |-
+  查看或修改 --http 所指节点的日志级别。
+  到期、执行 reset 或重启后，恢复为配置中的级别。
+'duration of the change, at most 24h': '修改的持续时间，最长 24h'
+
+# man
+'Write the man pages into a directory': '将 man 手册页写入目录'
+
+# notify
+'Send a test notification to the chat group': '向群里发送一条测试通知'
+'Make the node send a test notification to the bot in its notify.url_file. Any node can become the leader and report problems, so test each node of a cluster.': |-
+  让节点向其 notify.url_file 中的群机器人发送一条测试通知。
+  任何节点都可能成为主节点并通报问题，所以集群的每个节点都要测试。
+
+# optout
+'Show and change the opt-out list of an ESME account. The list applies to the classes in the account''s opt_out.classes. A phone number is added automatically when it replies with an opt-out word.': |-
+  查看和修改账号的退订名单。名单只对该账号 opt_out.classes 中的类别生效。
+  客户回复退订关键词后，号码会自动加入名单。
+'A submit to a listed number is refused with ESME_RINVDSTADR. A waiting message to a listed number is not sent, and its receipt has err:107.': |-
+  发往名单中号码的提交会被拒绝，状态码为 ESME_RINVDSTADR。
+  已在等待的短信不再发送，回执中带有 err:107。
+'Add phone numbers to the opt-out list': '将号码加入退订名单'
+'Add the phone numbers in a text, CSV or .xlsx file to the opt-out list': '将文本、CSV 或 .xlsx 文件中的号码加入退订名单'
+'List the phone numbers, with the time and source (message or operator) of each opt-out': '列出已退订的号码、时间和来源（客户回复或操作员录入）'
+'Remove phone numbers from the opt-out list': '将号码移出退订名单'
+'Add phone numbers to the opt-out list. The list stops only the classes in the account''s opt_out.classes. By default, one-time codes (OTPs) and notifications are still sent.': |-
+  将号码加入退订名单。名单只拦截该账号 opt_out.classes 中的类别。
+  默认情况下，验证码和通知短信仍会发送。
+'Add the phone numbers in a text, CSV or .xlsx file to the opt-out list. Use "-" for standard input. The command finds the column with the numbers and prints a summary on standard error. A # at the start of a line or after a number begins a comment.': |-
+  将文本、CSV 或 .xlsx 文件中的号码加入退订名单，- 表示标准输入。
+  命令会自动找出号码所在的列，并在标准错误中输出摘要。
+  行首或号码之后的 # 表示注释。
+'If a number is damaged, or the column or sheet is ambiguous, the error reports its location and nothing is imported.': |-
+  如果号码已损坏，或无法确定是哪一列、哪个工作表，会报告出错的位置，
+  且不导入任何号码。
+'columns with the phone numbers, such as 2 or 2,3; the first column is 1': '号码所在的列，例如 2 或 2,3；列号从 1 开始'
+'print the summary, but change nothing': '只显示摘要，不做改动'
+'the name of the workbook''s sheet': '工作表的名称'
+
+# outcomes
+'Show how the node at --http handles each result code of the SMS API. The "outcomes" of the current policy override the built-in table.': |-
+  显示 --http 所指节点如何处理短信 API 的各个返回码。
+  当前策略中的 outcomes 优先于内置规则。
+'A CODE that ends in * covers all codes with that prefix that have no row of their own. "other" covers the rest. Lower-case words are smppbridge''s own codes for calls that got no response from the API.': |-
+  以 * 结尾的返回码涵盖所有带该前缀、且未单独列出的返回码，其余归入 other。
+  小写的返回码由 smppbridge 自己定义，用于 API 没有响应的调用。
+'CLASS decides what happens to the message: retry It was not sent. It is retried after a backoff. throttle It was not sent. It is retried, and the route slows down. account It was not sent. It is retried, through another Alibaba Cloud account if possible. phone It was not sent. It is retried in the phone number''s next window. permanent It fails, with STAT and ERR in its receipt. uncertain It may have been sent. The node queries the API to find out.': |-
+  处理方式决定短信的去向：
+    稍后重试（retry）        未发出，等待一段时间后重试。
+    降速重试（throttle）     未发出，通道降速并重试。
+    换云账号重试（account）  未发出，尽量改用其他阿里云账号重试。
+    等待号码限额（phone）    未发出，在该号码的下一个限额周期重试。
+    失败（permanent）        回执中带有表中的回执状态和错误码。
+    待核实（uncertain）      可能已发出，节点会向 API 查询。
+'STATUS is the command_status for an ESME that waits for the API''s response (ack: submitted). Codes with the same ERR all use the STATUS of the first such code.': |-
+  提交状态是客户端等待 API 响应（ack: submitted）时得到的 command_status。
+  错误码相同的返回码，都使用其中第一个的提交状态。
 
 # pause
 'Pause sending for an ESME account, a template or a route. The pause applies to all nodes and lasts until "smppctl resume". You can send the command to any node.': |-
@@ -240,6 +671,55 @@
 'reason that smppctl pauses shows; do not include phone numbers or message texts': '原因，显示在 smppctl pauses 中；请勿填写手机号或短信内容'
 'also refuse new submits': '同时拒绝新的提交'
 
+# pauses
+'List the paused accounts, templates, routes and prefixes, with the start, author and reason of each pause. The row of the kind "all" is the stored pause of "smppctl pause all". WAITING is the number of unsent messages of a paused account. An account has two rows if an operator of all accounts and a limited user have both paused it. The first row takes effect.': |-
+  列出已暂停的账号、模板、通道和号段，以及开始时间、操作人和原因。
+  类型为“全部”的一行是 pause all 保存的暂停。
+  “等待数”是已暂停的账号尚未发出的短信条数。如果不限账号的操作员和
+  仅限部分账号的用户都暂停了某个账号，该账号会有两行，以第一行为准。
+
+# policy
+'Apply a policy to all nodes': '将策略应用到所有节点'
+'Check a policy file and report all errors': '检查策略文件，并报告全部错误'
+'Compare two policies': '比较两份策略'
+'List the newest 100 versions with time, author and reason': '列出最新的 100 个版本及其时间、操作人和原因'
+'Print a first policy with the approved signatures and templates': '用审核通过的签名和模板生成初始策略'
+'Restore an older policy as a new version': '将旧策略恢复为新版本'
+'Print the active policy, or an older version': '显示当前策略或某个旧版本'
+'Show the results of a running "policy apply --first"': '查看正在进行的策略试用（--first）的结果'
+'Check a policy and show how it differs from the current policy. After you confirm, apply it to all nodes. You can send the command to any node. The diff shows a number in place of each password hash.': |-
+  检查策略并显示它与当前策略的差异，经您确认后应用到所有节点。
+  可对任意节点执行。差异中的密码哈希以编号代替。
+'If the file begins with the version line of "policy show", that version must still be active. The command then updates the line. Without that line, it warns of each earlier change that the file undoes.': |-
+  如果文件以 policy show 输出的版本行开头，该版本必须仍是当前版本，
+  应用后命令会更新这一行。没有版本行时，会逐项警告该文件将撤销哪些先前的变更。
+'Exit codes: 0 The policy was applied, or there was nothing to change. 1 The policy was refused, or the command failed. 3 The policy was changed in the meantime, for example by a rollback, a canary rollout or another person.': |-
+  退出码：
+    0  策略已应用，或没有需要改动的内容。
+    1  策略被拒绝，或命令失败。
+    3  策略在此期间已有变更，例如回滚、试用或他人的修改。
+'canary rollout: apply the change to this account first, and roll it back if too many messages fail': '灰度发布：先在该账号上试用变更，失败的短信过多则回滚'
+'duration of the canary rollout with --first (default 10m)': '配合 --first：试用的时长（默认：10m）'
+'Compare two policies. OLD and NEW are version numbers or files. The default for OLD is the active policy. The exit code is 0 if they are equal, 1 if they differ, and 2 after an error.': |-
+  比较两份策略。OLD 和 NEW 是版本号或文件，OLD 默认为当前策略。
+  相同时退出码为 0，不同时为 1，出错时为 2。
+'Print a policy with the approved signatures and templates of your Alibaba Cloud account, one route and one ESME account. The account''s random password is printed to standard error.': |-
+  输出一份策略，包含阿里云账号中审核通过的签名和模板、一个通道和一个账号。
+  账号的随机密码输出到标准错误。
+'The AccessKey comes from credentials.default of --config. Without --config, it comes from ALIBABA_CLOUD_ACCESS_KEY_ID and ALIBABA_CLOUD_ACCESS_KEY_SECRET. The command needs no running node.': |-
+  AccessKey 取自 --config 中的 credentials.default。未指定 --config 时，取自
+  ALIBABA_CLOUD_ACCESS_KEY_ID 和 ALIBABA_CLOUD_ACCESS_KEY_SECRET。
+  不需要节点在运行。
+'a node''s configuration file, which specifies the credentials': '节点的配置文件，其中指定了凭据'
+'Restore an older policy as a new version. The default is the version before the active one. The checks and exit codes are those of "policy apply".': '将旧策略恢复为新版本，默认恢复上一个版本。检查和退出码与 policy apply 相同。'
+
+# price
+'List the price of one segment in each class': '列出各类别的单价（按拆分条数计）'
+'Set the price of one segment in classes': '设置类别的单价（按拆分条数计）'
+'Set the "cost" of classes in the active policy. An empty value removes a price. Messages keep the price that applied when they were accepted.': |-
+  设置当前策略中各类别的单价（cost），值留空即删除单价。
+  已受理的短信仍按受理时的单价计费。
+
 # problems
 'List the current problems of the cluster, serious ones first. You can send the command to any node. It needs neither Prometheus nor a leader.': |-
   列出集群当前的问题，严重的在前。可对任意节点执行，
@@ -247,6 +727,25 @@
 'The runbook explains each ALERT. A problem is "pending" until it has lasted long enough for Prometheus to raise the alert. Some alerts, such as those for latency, are evaluated only by Prometheus.': |-
   每项告警在处理手册中都有说明。持续时间还不足以触发 Prometheus 告警的问题，
   标为“观察中”。延迟等部分告警只由 Prometheus 判断。
+
+# reconcile
+'Compare a day''s message counts with the statistics of each Alibaba Cloud account (QuerySendStatistics). DAY is today, yesterday, or a date in UTC+8 such as 2026-11-21. The default is yesterday.': |-
+  将某天的短信条数与各阿里云账号的统计（QuerySendStatistics）对账。
+  DAY 是 today、yesterday 或 2026-11-21 这样的日期（UTC+8），默认为昨天。
+'OURS messages that the API accepted, as counted by smppbridge SEGMENTS SMS segments in those messages UNCERTAIN messages with an unknown outcome; THEIRS may include their segments THEIRS Alibaba Cloud''s count of segments; it includes other systems that use the same account DIFFERENCE THEIRS minus SEGMENTS': |2-
+    OURS        网关统计的、API 已接受的短信条数
+    SEGMENTS    这些短信的拆分条数
+    UNCERTAIN   结果不明的短信条数；THEIRS 可能包含它们的拆分条数
+    THEIRS      阿里云统计的拆分条数，包括使用同一云账号的其他系统
+    DIFFERENCE  THEIRS 减去 SEGMENTS
+'DELIVERED, FAILED and OPEN show both counts as ours/theirs; theirs may be segments. The counts are split by KIND only if every template has the class otp, notice, promotion or international.': |-
+  DELIVERED、FAILED 和 OPEN 以“网关/阿里云”的形式显示双方的数字，
+  后者可能是拆分条数。只有所有模板的类别都是 otp、notice、promotion 或
+  international 时，才按 KIND 分开统计。
+
+# redeliver
+'Put the delivery receipts of the selected messages into their account''s outbox again. No SMS is sent.': '将所选短信的回执重新放入账号的待推送队列。不会发送短信。'
+'The command counts the receipts and asks for confirmation.': '先统计回执条数并请您确认。'
 
 # resume
 'Resume sending for a paused account, template, route or prefix. This also lifts the pause that a limited user has set on the account.': |-
@@ -259,6 +758,24 @@
   resume all 只解除 pause all 的暂停，有节点未响应时退出码为 1。
   已写入磁盘的暂停，须多数节点在线才能解除。
 'do not check the country for SMS pumping for this time, at most 168h': '在这段时间内不对该国家或地区做盗刷检测，最长 168h'
+
+# routes
+'Show the state of each route, as the leader sees it. You can send the command to any node.': '显示主节点所见的各通道状态。可对任意节点执行。'
+'CIRCUIT closed: the route is in use open: the route is out of use after errors half-open: one message at a time probes the route paused: an operator has run "smppctl pause" (in a pipe: stopped) SINCE the last change of the circuit; "smppctl pauses" has the start and reason of a pause WHY the error code that opened the circuit RATE the current limit in calls per second, and the route''s qps CALLS the calls in progress, and the route''s workers': |2-
+    状态        正常（closed）：通道正在使用
+                已熔断（open）：通道因出错而停用
+                探测中（half-open）：每次用一条短信探测通道
+                已暂停（管道中为 stopped）：操作员暂停了该通道
+    开始时间    熔断状态上次变化的时间；暂停的时间和原因见 pauses 命令
+    原因        导致熔断的返回码
+    允许的 QPS  当前每秒允许的调用数，以及通道的 qps
+    并发调用数  正在进行的调用数，以及通道的 workers
+'CLOUD ACCOUNT (in a pipe: ACCOUNT) is your account at the provider. Throttling by the API halves RATE. The rate then recovers automatically. A warning on standard error reports recent errors of a cloud account, such as a low balance. It clears when the route sends again. Another warning gives the cause and fix if the last call failed in transit, for example at DNS, a proxy or a firewall.': |-
+  云账号（管道中为 ACCOUNT）是您在服务商处的账号。
+  被 API 限流时，允许的 QPS 减半，之后自动恢复。
+  云账号近期的错误（如余额不足）会在标准错误中警告，通道恢复发送后警告消失。
+  如果上次调用在传输途中失败（如 DNS、代理或防火墙），还会给出原因和处理办法。
+'For accounts with "quality: prefer", a second table shows each route''s share and its reason.': '对设置了 quality: prefer 的账号，第二张表显示各通道的占比及原因。'
 
 # send
 'Send one message as an ESME and wait for its delivery receipt (DLR). The command binds as a transceiver and submits the text, as concatenated parts if it is long. It prints each submit_sm_resp and deliver_sm, and then unbinds. If the message is refused, the command queries the node''s admin listener (--http) for the reason.': |-
@@ -523,6 +1040,66 @@
 'first agree to all drafts with more than this number of messages and no warning; mere advice, as about # or a short link, is only printed': '先自动确认条数超过该值且没有警告的草稿；关于 # 或短链接等的一般建议只作显示'
 'review the drafts as templates for numbers outside mainland China': '将草稿作为国际/港澳台模板来确认'
 'review the drafts that Alibaba Cloud has rejected': '处理被阿里云驳回的草稿'
+
+# top
+'Show the node''s status and the busiest accounts, templates or routes, until Ctrl-C. The table counts the whole cluster''s messages that were accepted today (UTC+8). It needs the journal. Rates appear from the second frame on. In a pipe or file, the default is two frames.': |-
+  持续显示节点概况和最繁忙的账号、模板或通道，按 Ctrl-C 退出。
+  表格统计整个集群今日（UTC+8）受理的短信，需要启用短信记录。
+  速率从第二次刷新起显示。输出到管道或文件时，默认刷新两次。
+'group by account, template or route': '按 account（账号）、template（模板）或 route（通道）分组'
+'time between frames': '刷新间隔'
+'exit after this number of frames; 0 = never': '刷新该次数后退出；0 表示不退出'
+'maximum number of rows besides the total': '除合计外最多显示的行数'
+
+# trace
+'Record the PDUs of one ESME account or one phone number. With both flags, a PDU must match both. The command starts a trace, waits until it ends, and downloads the file. The node logs each trace.': |-
+  记录某个账号或某个手机号的 PDU。两者都指定时，PDU 须同时符合。
+  命令会开始抓包，等待结束，然后下载文件。节点会记录每次抓包操作。
+'Ctrl-C ends the trace early and downloads the PDUs recorded so far. A second Ctrl-C skips the download.': '按 Ctrl-C 提前结束抓包，并下载已记录的 PDU；再按一次则跳过下载。'
+'Message texts, phone numbers and passwords are masked in the file. With --unmasked, only passwords are masked, and the node logs a warning. Keep an unmasked file private.': |-
+  文件中的短信内容、手机号和密码均已脱敏。加 --unmasked 则只隐去密码，
+  节点会记录一条警告。未脱敏的文件请勿外传。
+'Wireshark detects SMPP automatically. If it chooses another protocol because of the ESME''s port, run:': 'Wireshark 会自动识别 SMPP。如果它因客户端的端口而误判为其他协议，请运行：'
+'accept a system_id that the policy does not have, to see its refused binds': '允许策略中没有的 system_id，以便查看它被拒绝的绑定'
+'duration of the trace, at most 10m': '抓包时长，最长 10m'
+'output file (default: the file''s name on the node)': '输出文件（默认：节点上的文件名）'
+'source or destination address, in any format': '源地址或目的地址，格式不限'
+'do not mask message texts and phone numbers': '不对短信内容和手机号脱敏'
+
+# uncertain
+'List the messages whose API call has an unknown outcome, because the response was lost or unclear. The node queries the API about each message before it decides whether to send the message again.': |-
+  列出待核实的短信，即 API 的响应丢失或含义不明的短信。
+  节点会先向 API 逐条查询，再决定是否重发。
+'NEXT_QUERY time of the next query IF_NOT_FOUND action if the queries do not find the message, as set by its class: resend: the message is sent again report: the ESME gets a receipt with the state UNKNOWN BATCH_SIZE number of messages in the same API call': |2-
+    下次查询  下一次查询的时间
+    查不到时  始终查不到该短信时的处理，由类别决定：
+              重发（resend），或给客户端状态为 UNKNOWN 的回执（report）
+    同批条数  同一次 API 调用中的短信条数
+'In a pipe, these columns are named ASKED, THEN and CALL.': '输出到管道时，这三列名为 ASKED、THEN 和 CALL。'
+'maximum number of messages; at most 1000 with --json': '最多输出的条数；加 --json 时不超过 1000'
+
+# user
+'Manage the users of the admin listener. Changes apply to all nodes. The roles are view, operate and admin. Once a user exists, requests need a login. Only root on a node''s own machine is exempt. With --account, a user with the role view or operate sees only these accounts and their messages.': |-
+  管理控制台和管理端口的用户，变更对所有节点生效。
+  角色有 view（只读）、operate（操作员）和 admin（管理员）。
+  一旦有了用户，请求就需要登录，只有节点本机的 root 例外。
+  用 --account 可让只读用户或操作员只能看到指定的账号及其短信。
+'Add a user, and print a random password or a token': '添加用户，并显示随机密码或令牌'
+'List the users and their roles': '列出用户及其角色'
+'Change your own password, or print a new random password for NAME': '修改本人密码，或为 NAME 生成新的随机密码'
+'Remove a user, and revoke the user''s tokens': '删除用户，并吊销其令牌'
+'Change a user''s role to view, operate or admin': '将用户的角色改为 view、operate 或 admin'
+'Print a new token; the old token stays valid for 24 hours': '生成新令牌；旧令牌在 24 小时内继续有效'
+'limit the user to this account; repeat the flag for more accounts': '将用户的权限限于该账号；可多次指定'
+'validity of the token, such as 90d (default: one year)': '令牌的有效期，例如 90d（默认：一年）'
+'view, operate or admin; the first user must be an admin': 'view（只读）、operate（操作员）或 admin（管理员）；第一个用户必须是管理员'
+'create a token for scripts instead of a password': '创建供脚本使用的令牌，而不是密码'
+'remove all users, so that the admin listener needs no login': '删除所有用户，此后管理端口无需登录'
+'Change a user''s role to view, operate or admin. --account replaces the user''s list of accounts, and --all-accounts removes the limit. Without these flags, the list stays.': |-
+  将用户的角色改为 view（只读）、operate（操作员）或 admin（管理员）。
+  --account 整体替换该用户的账号列表，--all-accounts 取消限制。
+  不加这两个选项时，列表不变。
+'let the user see all accounts': '允许该用户查看全部账号'
 
 # where
 'Explain the state of a message, and list its steps. Times in the text are in UTC+8. The leading zeros of the message_id are optional. The ref of an HTTP request works too. A phone number selects its newest message, unless a message has it as its id. Write a Msg_Id of CMPP as cmpp:ID, in decimal, as 16 hexadecimal digits, or as SMSGate''s 22 digits. The decimal id of a delivery receipt works too. If it is also a hexadecimal id, write it as receipt:ID.': |-
