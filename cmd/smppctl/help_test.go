@@ -34,6 +34,7 @@ func TestEachHelpTextHasItsChinese(t *testing.T) {
 	for _, cmd := range commands {
 		check := func(english string) string {
 			if shellCommand.MatchString(english) {
+				used[cli.OneLine(english)] = true // Its translation is optional.
 				return english
 			}
 			key, chinese := cli.OneLine(english), wording.Languages()["zh"].Help(english)
