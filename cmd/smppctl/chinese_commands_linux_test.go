@@ -61,6 +61,32 @@ func (r *chineseReader) readTemplateCommands() {
 		"template adopt --dry-run --rehearsal --policy DIR/policy.yaml --texts DIR/texts.txt DIR/drafts.yaml")
 }
 
+func (r *chineseReader) readRecipientCommands() {
+	r.write("optouts.csv", "手机号\n13800130021\n+85251234567\n")
+	r.write("damaged.csv", "1.38E+10\n")
+	r.readAll("optout add --account shop 13800130020", "optout add --account shop 1.38E+10", "optout import --account shop DIR/damaged.csv",
+		"price set otp=0.05 --dry-run", "top --by 号码")
+	r.readCommand("forget 13800130020", "no")
+	r.readCommand("forget 13800130020 --now", "yes")
+	for args, piped := range map[string]string{
+		"optout import --dry-run --account shop " + r.dir + "/optouts.csv": "numbers read",
+
+		"optout list --account shop":               "operator",
+		"optout remove --account shop 13800130029": "0 of 1 changed",
+		"optout remove --account shop 1.38E+10":    "of the list",
+		"forget 13800130020 --yes":                 "hidden on all nodes",
+		"price list":                               "PRICE",
+		"top --frames 1":                           "ACCOUNT",
+	} {
+		if out := r.readCommand(args); strings.Contains(out, piped) {
+			r.t.Errorf("%s = %q, want a translation of %q", args, out, piped)
+		}
+		if out, _ := r.output(args + " --lang zh"); !strings.Contains(out, piped) {
+			r.t.Errorf("%s in a pipe = %q, want the released %q", args, out, piped)
+		}
+	}
+}
+
 // readUserCommands leaves the node without users.
 func (r *chineseReader) readUserCommands() {
 	for _, args := range []string{"add li --role view", "add li --role 管理员", "add li --role admin --expires 1d", "add li --role admin",
@@ -73,5 +99,6 @@ func (r *chineseReader) readUserCommands() {
 	}
 	r.readCommand("user list")
 	r.readCommand("login li", "wrong")
+	r.readCommand("login --token", "wrong")
 	r.readCommand("user remove --all --http " + r.dataDir + "/admin.sock")
 }

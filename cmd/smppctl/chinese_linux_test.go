@@ -70,6 +70,7 @@ func TestChineseHasNoEnglishSentence(t *testing.T) {
 	r.readDailyCommands()
 	r.readTemplateCommands()
 	r.postForms()
+	r.readRecipientCommands()
 	r.readUserCommands()
 	r.readWhileNotReady()
 	r.readDoctorWithoutNode()
@@ -137,7 +138,7 @@ func (r *chineseReader) readCommands(accounts []string, phones ...string) {
 }
 
 // readCommand reads a command on a terminal, where people read it.
-func (r *chineseReader) readCommand(args string, typed ...string) {
+func (r *chineseReader) readCommand(args string, typed ...string) (output string) {
 	var notes strings.Builder
 	n := *r.devNode
 	n.command = func(args string) *exec.Cmd {
@@ -147,6 +148,7 @@ func (r *chineseReader) readCommand(args string, typed ...string) {
 	}
 	out, _ := n.tryOnTerminal(args+" --lang zh", typed...) // Troubles give an exit code.
 	r.judge("smppctl "+args, out+notes.String())
+	return out + notes.String()
 }
 
 func (r *chineseReader) readWhileNotReady() {

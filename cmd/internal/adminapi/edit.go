@@ -313,6 +313,8 @@ type Block struct {
 	Kind    string    `json:"kind"`
 	Since   time.Time `json:"since"`
 	By      string    `json:"by,omitempty"` // for an opt-out: "message" or "operator"
+
+	Effect *OptOutEffect `json:"effect,omitempty"` // for an opt-out
 }
 
 // Blocks lists the blocks of one phone.

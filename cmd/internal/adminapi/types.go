@@ -165,6 +165,16 @@ type OptOuts struct {
 	Next string `json:"next,omitempty"`
 
 	CountryCode string `json:"country_code,omitempty"` // the account's default country code
+
+	Effect *OptOutEffect `json:"effect,omitempty"` // absent if the policy lacks the account
+}
+
+// An OptOutEffect says which of an account's message classes an opt-out stops.
+type OptOutEffect struct {
+	Stopped   []string `json:"stopped,omitempty"`
+	StillSent []string `json:"still_sent,omitempty"` // the other classes of the account's templates
+	Disabled  bool     `json:"disabled,omitempty"`   // opt_out.enabled is false
+	Shared    bool     `json:"shared,omitempty"`     // the opt-out applies to all accounts, so it never stops otp
 }
 
 // OptOut is a phone number whose owner has opted out.

@@ -62,3 +62,6 @@
 'The client answered %d deliver_sm with a temporary error, most recently %s %v ago. The bridge sends such messages again.': '客户端对 %[1]d 条 deliver_sm 返回了临时错误，最近一次是 %[3]v 前的 %[2]s。网关会重新投递。'
 'The client rejected %d deliver_sm, most recently with %s %v ago. The bridge drops such messages.': '客户端拒收了 %[1]d 条 deliver_sm，最近一次是 %[3]v 前的 %[2]s。网关会丢弃这些消息。'
 ' (%s)': '（%s）'
+
+# smppctl price.
+"CLASS\tPRICE\tTEMPLATES": "类别\t单价\t模板数"

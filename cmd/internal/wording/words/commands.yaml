@@ -19,6 +19,17 @@ outcome.class.phone: ["phone", "等待号码限额"]
 outcome.class.permanent: ["permanent", "失败"]
 outcome.class.uncertain: ["uncertain", "待核实"]
 
+class.otp: ["otp", "otp（验证码）"]
+class.notice: ["notice", "notice（通知短信）"]
+class.promotion: ["promotion", "promotion（推广短信）"]
+class.international: ["international", "international（国际/港澳台）"]
+
+top.bad_by: ["--by must be account, template or route", "--by 只能是 account、template 或 route"]
+top.bad_every: ["--every must be at least 100ms", "--every 不能小于 100ms"]
+top.negative: ["--frames and --rows must not be negative", "--frames 和 --rows 不能为负数"]
+
+user.no_token: ["no token found; expected one line with a token that begins with smppb_", "没有找到令牌；请输入一行以 smppb_ 开头的令牌"]
+user.unencrypted: ["Log in over TLS, or through an SSH tunnel.", "密码和令牌只能通过 TLS 或本机回环地址发送；请使用 --http https://HOST:PORT 或 SSH 隧道。"]
 user.with_role: ["{1}: {2}", "{1}：{2}"]
 user.name: ["name", "用户名"]
 user.password: ["password", "密码"]

@@ -159,6 +159,7 @@ func (s *Server) optOuts(r request, _ empty) (out adminapi.OptOuts, err error) {
 		s.Log.WarnContext(r.Context(), "opt-outs requested with unmasked phone numbers", "remote", r.RemoteAddr, "system_id", q.account, "count", len(list))
 	}
 	out = adminapi.OptOuts{Account: q.account, CountryCode: country, OptOuts: make([]adminapi.OptOut, len(list)), Next: q.cursors.Encode(next)}
+	out.Effect = optOutEffect(s.Policy(), q.account, false)
 	for i, o := range list {
 		out.OptOuts[i] = adminapi.OptOut{Phone: q.show(o.Phone), Since: o.Since, By: o.By}
 	}

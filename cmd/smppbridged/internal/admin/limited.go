@@ -114,11 +114,7 @@ func (s *Server) explainOwn(r request, x *policy.Explainer, text string, candida
 // can be the customers of any account.
 func (s *Server) ownOptOuts(account, after string, limit int) (list []bridge.OptOut, next string, err error) {
 	const spare = 100 // for the entries that are left out
-	isShared := func(o bridge.OptOut) bool {
-		record, _ := s.Store.Record(policy.SpaceOptOut, policy.OptOutKey(account, o.Phone))
-		out, _, _ := policy.ParseOptOutChoice(record.Value)
-		return !out
-	}
+	isShared := func(o bridge.OptOut) bool { return s.isSharedOptOut(account, o) }
 	for more := true; more; more = after != "" {
 		var page []bridge.OptOut
 		if page, after, err = s.Bridge.OptOuts(account, after, limit+spare); err != nil {

@@ -66,7 +66,8 @@ func (s *Server) blocks(r request, req adminapi.BlocksRequest) (adminapi.Blocks,
 			continue // The account cannot send to this number.
 		}
 		if o, ok := bridge.OptOutOf(s.Bridge, a.SystemID, phone); ok {
-			out.Blocks = append(out.Blocks, adminapi.Block{Account: a.SystemID, Kind: adminapi.BlockOptOut, Since: o.Since, By: o.By})
+			effect := optOutEffect(s.Policy(), a.SystemID, s.isSharedOptOut(a.SystemID, o))
+			out.Blocks = append(out.Blocks, adminapi.Block{Account: a.SystemID, Kind: adminapi.BlockOptOut, Since: o.Since, By: o.By, Effect: effect})
 		}
 		if since, ok := deadnumbers.Since(s.Store, a.SystemID, phone, now); ok && a.DeadNumbers == configs.DeadNumbersRefuse {
 			out.Blocks = append(out.Blocks, adminapi.Block{Account: a.SystemID, Kind: adminapi.BlockDeadNumber, Since: since})

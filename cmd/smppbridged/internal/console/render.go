@@ -136,6 +136,7 @@ func templateFuncs(l *wording.Language, a audience) template.FuncMap {
 		"t":        l.Text,
 		"word":     l.Word,
 		"duration": l.Duration,
+		"optOut":   l.OptOutEffect,
 		"number":   wording.FormatNumber,
 		"percent":  formatPercent,
 		"clock":    wording.FormatClock,

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"cmp"
+	"fmt"
 	"io"
 	"os"
 	"time"
@@ -11,6 +12,7 @@ import (
 	"smppbridge/cmd/internal/terminal"
 	"smppbridge/cmd/internal/wording"
 	"smppbridge/configs"
+	"smppbridge/configs/textfile"
 )
 
 // English is the code of the default language.
@@ -81,6 +83,14 @@ func ScreenLanguage(cmd *cobra.Command) *wording.Language {
 		return wording.Languages()[English]
 	}
 	return TerminalLanguage(cmd)
+}
+
+// ScreenErrorf returns an error whose format is translated only on a terminal, as with ScreenLanguage.
+func ScreenErrorf(cmd *cobra.Command, format string, args ...any) error {
+	if !IsTerminal(cmd.OutOrStdout()) {
+		return fmt.Errorf(format, args...)
+	}
+	return textfile.Errorf(format, args...)
 }
 
 // A languageCode is the value of --lang. It also accepts locale names such as zh_CN.UTF-8.

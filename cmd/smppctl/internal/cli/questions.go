@@ -96,11 +96,6 @@ func AskYesOrNo(cmd *cobra.Command, question string, otherwise bool) (bool, erro
 // ConfirmHint follows a question for [PromptForYes].
 const ConfirmHint = " Type yes to confirm: "
 
-// Confirm asks a question and reports whether the answer is "yes".
-func Confirm(cmd *cobra.Command, question string) bool {
-	return PromptForYes(cmd, question+ConfirmHint)
-}
-
 // PromptForYes prints prompt, and reports whether the answer is "yes".
 func PromptForYes(cmd *cobra.Command, prompt string) bool {
 	fmt.Fprint(cmd.OutOrStdout(), prompt)
@@ -115,7 +110,7 @@ func InputPassword(cmd *cobra.Command) (string, error) {
 	if !p.Terminal {
 		return ReadPassword(cmd.InOrStdin())
 	}
-	typed, err := p.ReadHiddenBytes("password")
+	typed, err := p.ReadHiddenBytes(ScreenLanguage(cmd).Text("user.password"))
 	if err != nil {
 		return "", err
 	}

@@ -70,7 +70,7 @@ func (f *filterFlags) filter(cmd *cobra.Command) (filter journal.Filter, err err
 		return filter, fmt.Errorf("--since (%s) is not earlier than --before (%s)", cli.TimeCell(filter.Since), cli.TimeCell(filter.Before))
 	}
 	if filter.Phone == "-" {
-		filter.Phone, err = readOnePhone(cmd.InOrStdin())
+		filter.Phone, err = readOnePhone(cmd)
 	}
 	return filter, err
 }
@@ -88,14 +88,14 @@ func (f *filterFlags) searchFilter(cmd *cobra.Command) (journal.Filter, error) {
 	return filter, err
 }
 
-func readOnePhone(in io.Reader) (string, error) {
-	b, err := io.ReadAll(io.LimitReader(in, 1024))
+func readOnePhone(cmd *cobra.Command) (string, error) {
+	b, err := io.ReadAll(io.LimitReader(cmd.InOrStdin(), 1024))
 	if err != nil {
 		return "", fmt.Errorf("read the phone number: %w", err)
 	}
 	phone := strings.TrimSpace(credfile.Text(b))
 	if phone == "" || strings.ContainsAny(phone, "\r\n") {
-		return "", errors.New("standard input must have exactly one phone number")
+		return "", errors.New(cli.ScreenLanguage(cmd).Text("smppctl.one_phone"))
 	}
 	return phone, nil
 }

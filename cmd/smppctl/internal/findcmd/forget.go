@@ -32,7 +32,7 @@ standard input, and needs --yes.`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
 			if req.Phone, req.DryRun = args[0], flags.dryRun; req.Phone == "-" {
-				if req.Phone, err = readOnePhone(cmd.InOrStdin()); err != nil {
+				if req.Phone, err = readOnePhone(cmd); err != nil {
 					return err
 				}
 			}
@@ -58,24 +58,30 @@ func runForget(cmd *cobra.Command, flags *actionFlags, req forget.Request) error
 		return err
 	}
 	warnOfGaps(cmd, r.Missing)
-	visible := cli.CountedPhrase{One: "message to " + r.Phone + " is visible", Many: "messages to " + r.Phone + " are visible"}
-	if _, err := fmt.Fprintln(cmd.OutOrStdout(), visible.CountFor(cmd.OutOrStdout(), int(r.Messages))); err != nil || flags.dryRun {
+	out, words := cmd.OutOrStdout(), cli.ScreenLanguage(cmd)
+	visible := words.Sprintf("%d messages to %s are visible", r.Messages, r.Phone)
+	if r.Messages == 1 && cli.IsTerminal(out) {
+		visible = words.Sprintf("1 message to %s is visible", r.Phone)
+	}
+	if _, err := fmt.Fprintln(out, visible); err != nil || flags.dryRun {
 		return err
 	}
-	verb, done := "hide", "hidden on all nodes"
+	question := words.Sprintf("hide all records of this number permanently?")
+	done := words.Sprintf("hidden on all nodes")
 	if req.Now {
-		verb, done = "erase", "erased on this node; other nodes follow within seconds, or when they return"
+		question = words.Sprintf("erase all records of this number permanently?")
+		done = words.Sprintf("erased on this node; other nodes follow within seconds, or when they return")
 	}
-	if !flags.yes && !cli.Confirm(cmd, verb+" all records of this number permanently?") {
+	if !flags.yes && !cli.PromptForYes(cmd, question+words.Sprintf(cli.ConfirmHint)) {
 		return ErrNothingChanged
 	}
 	req.DryRun = false
 	if _, err := adminapi.ForgetPhone.Call(cmd.Context(), flags.node, req, nil); err != nil {
 		return err
 	}
-	_, err = fmt.Fprintln(cmd.OutOrStdout(), done)
+	_, err = fmt.Fprintln(out, done)
 	if req.Now {
-		cmd.PrintErrln(forgottenStays)
+		cmd.PrintErrln(words.Sprintf(forgottenStays))
 	}
 	return err
 }

@@ -36,7 +36,7 @@ func (f *actionFlags) add(cmd *cobra.Command) {
 	cmd.Flags().BoolVar(&f.json, "json", false, "print the result as JSON; needs --yes or --dry-run")
 	cmd.PreRunE = func(*cobra.Command, []string) error {
 		if f.json && !f.yes && !f.dryRun {
-			return errors.New("--json needs --yes or --dry-run")
+			return errors.New(cli.ScreenLanguage(cmd).Text("smppctl.json_asks"))
 		}
 		return nil
 	}

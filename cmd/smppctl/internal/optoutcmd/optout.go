@@ -7,7 +7,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"net/url"
 	"time"
 
@@ -47,7 +46,7 @@ not sent, and its receipt has err:107.`,
 		Use:   "list --account ACCOUNT",
 		Short: "List the phone numbers, with the time and source (message or operator) of each opt-out",
 		Args:  cobra.NoArgs,
-		RunE:  func(cmd *cobra.Command, _ []string) error { return f.list(cmd.Context(), cmd.OutOrStdout()) },
+		RunE:  func(cmd *cobra.Command, _ []string) error { return f.list(cmd) },
 	}
 	list.Flags().BoolVar(&f.full, "unmasked", false, "show full phone numbers")
 	cli.FormatFlag(list, &f.format)
@@ -71,7 +70,14 @@ opt_out.classes. By default, one-time codes (OTPs) and notifications are still s
 }
 
 // list fetches all pages of the opt-out list and prints them.
-func (f *optOutFlags) list(ctx context.Context, out io.Writer) error {
+func (f *optOutFlags) list(cmd *cobra.Command) error {
+	ctx, out := cmd.Context(), cmd.OutOrStdout()
+	source := func(o *adminapi.OptOut) string {
+		if f.format.IsTerminalTable(cmd) {
+			return cli.ScreenLanguage(cmd).Label("optout.by.", o.By)
+		}
+		return o.By
+	}
 	zone, suffix := cli.TableZone(out)
 	if f.format == cli.FormatCSV {
 		zone, suffix = configs.ChinaTime, " (UTC+8)"
@@ -79,8 +85,8 @@ func (f *optOutFlags) list(ctx context.Context, out io.Writer) error {
 	rows := cli.NewExport(out, f.format, []cli.Column[adminapi.OptOut]{
 		{Name: "number", Cell: func(o *adminapi.OptOut) string { return o.Phone }},
 		{Name: "since" + suffix, Numeric: true, Cell: func(o *adminapi.OptOut) string { return o.Since.In(zone).Format(time.DateTime) }},
-		{Name: "by", Cell: func(o *adminapi.OptOut) string { return o.By }},
-	})
+		{Name: "by", Cell: source},
+	}).TranslateHeads(cmd)
 	q := url.Values{"account": {f.account}}
 	if f.full {
 		q.Set("full", "true")
@@ -103,7 +109,7 @@ func (f *optOutFlags) set(cmd *cobra.Command, req adminapi.OptOutRequest) error 
 		for i, typed := range numbers {
 			number, err := numberlist.Clean(typed)
 			if err != nil {
-				return fmt.Errorf("number %d of the list: %w", i+1, err)
+				return cli.ScreenErrorf(cmd, "number %d of the list: %w", i+1, err)
 			}
 			numbers[i] = number
 		}
@@ -112,7 +118,15 @@ func (f *optOutFlags) set(cmd *cobra.Command, req adminapi.OptOutRequest) error 
 	if err != nil {
 		return err
 	}
-	_, err = fmt.Fprintf(cmd.OutOrStdout(), "%d of %d changed\n", changed, len(req.Add)+len(req.Remove))
+	if err := printChanged(cmd, changed, len(req.Add)+len(req.Remove)); err != nil || len(req.Add) == 0 {
+		return err
+	}
+	return f.printEffect(cmd)
+}
+
+func printChanged(cmd *cobra.Command, changed, total int) error {
+	words := cli.ScreenLanguage(cmd)
+	_, err := fmt.Fprintln(cmd.OutOrStdout(), words.Sprintf("%d of %d changed", changed, total))
 	return err
 }
 

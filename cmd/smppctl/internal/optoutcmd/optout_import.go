@@ -3,7 +3,6 @@ package optoutcmd
 import (
 	"fmt"
 	"io"
-	"net/url"
 	"slices"
 	"strings"
 
@@ -11,6 +10,7 @@ import (
 
 	"smppbridge/bridge/provider"
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/wording"
 	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/cmd/smppctl/internal/numberlist"
 )
@@ -36,11 +36,13 @@ is imported.`,
 			if err != nil {
 				return err
 			}
-			describeList(cmd.ErrOrStderr(), list)
-			if dry {
-				return nil
+			describeList(cmd.ErrOrStderr(), cli.ScreenLanguage(cmd), list)
+			if !dry {
+				if err := f.addList(cmd, list.Numbers); err != nil {
+					return err
+				}
 			}
-			return f.addList(cmd, list.Numbers)
+			return f.printEffect(cmd)
 		},
 	}
 	cmd.Flags().IntSliceVar(&opts.Columns, "column", nil, "columns with the phone numbers, such as 2 or 2,3; the first column is 1")
@@ -56,47 +58,47 @@ func (f *optOutFlags) readList(cmd *cobra.Command, name string, opts numberlist.
 	if err != nil {
 		return nil, err
 	}
-	a, err := adminapi.ListOptOuts.Call(cmd.Context(), f.node, adminapi.Empty{}, url.Values{"account": {f.account}, "limit": {"1"}})
+	a, err := f.settings(cmd.Context())
 	if err != nil {
 		return nil, err
 	}
 	opts.CountryCode = a.CountryCode
 	list, err := numberlist.Read(data, opts)
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w; nothing was imported", name, err)
+		return nil, cli.ScreenErrorf(cmd, "%s: %w; nothing was imported", name, err)
 	}
 	return list, nil
 }
 
 // describeList prints a summary of an imported file. The summary shows the columns that were
 // read, a few phone numbers, and the lines that the operator should check.
-func describeList(out io.Writer, list *numberlist.List) {
-	fmt.Fprintf(out, "numbers read: %d", len(list.Numbers))
+func describeList(out io.Writer, words *wording.Language, list *numberlist.List) {
+	fmt.Fprint(out, words.Sprintf("numbers read: %d", len(list.Numbers)))
 	if len(list.Columns) > 0 {
-		fmt.Fprintf(out, ", from column %s", cli.FirstPositions(list.Columns))
+		fmt.Fprint(out, words.Sprintf(", from column %s", cli.FirstPositions(list.Columns)))
 	}
 	if list.Sheet != "" {
-		fmt.Fprintf(out, " of sheet %q", list.Sheet)
+		fmt.Fprint(out, words.Sprintf(" of sheet %q", list.Sheet))
 	}
 	fmt.Fprintln(out)
 	if len(list.HiddenSheets) > 0 {
-		fmt.Fprintf(out, "hidden sheets, not read: %q; import each with --sheet if it has opt-outs\n", list.HiddenSheets)
+		fmt.Fprintln(out, words.Sprintf("hidden sheets, not read: %q; import each with --sheet if it has opt-outs", list.HiddenSheets))
 	}
 	var abroad []int
 	for i, n := range list.Numbers {
 		phone := provider.BareNumber(n.Phone)
 		if i < 3 || i == len(list.Numbers)-1 {
-			fmt.Fprintf(out, "  line %d: %s\n", n.Line, provider.MaskNumber(phone))
+			fmt.Fprintln(out, words.Sprintf("  line %d: %s", n.Line, provider.MaskNumber(phone)))
 		}
 		if !provider.IsMainlandMobile(phone) || strings.HasPrefix(n.Phone, "+1") {
 			abroad = append(abroad, n.Line)
 		}
 	}
 	if abroad = slices.Compact(abroad); len(abroad) > 0 {
-		fmt.Fprintf(out, "lines with a number outside mainland China: %d (%s)\n", len(abroad), cli.FirstPositions(abroad))
+		fmt.Fprintln(out, words.Sprintf("lines with a number outside mainland China: %d (%s)", len(abroad), cli.FirstPositions(abroad)))
 	}
 	if len(list.Skipped) > 0 {
-		fmt.Fprintf(out, "lines without a number: %d (%s)\n", len(list.Skipped), cli.FirstPositions(list.Skipped))
+		fmt.Fprintln(out, words.Sprintf("lines without a number: %d (%s)", len(list.Skipped), cli.FirstPositions(list.Skipped)))
 	}
 }
 
@@ -111,11 +113,10 @@ func (f *optOutFlags) addList(cmd *cobra.Command, numbers []numberlist.Number) e
 		}
 		n, err := f.change(cmd.Context(), req)
 		if err != nil {
-			return fmt.Errorf("lines %d to %d, with %d numbers: %w; the earlier lines were imported, and it is safe to import the file again",
+			return cli.ScreenErrorf(cmd, "lines %d to %d, with %d numbers: %w; the earlier lines were imported, and it is safe to import the file again",
 				chunk[0].Line, chunk[len(chunk)-1].Line, len(chunk), err)
 		}
 		changed += n
 	}
-	_, err := fmt.Fprintf(cmd.OutOrStdout(), "%d of %d changed\n", changed, len(numbers))
-	return err
+	return printChanged(cmd, changed, len(numbers))
 }

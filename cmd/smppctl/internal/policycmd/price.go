@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/wording"
 	"smppbridge/cmd/smppctl/internal/cli"
 )
 
@@ -26,20 +27,22 @@ func newPriceList() *cobra.Command {
 		Short: "List the price of one segment in each class",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return cli.Show(cmd, f, adminapi.GetPrices, printPrices, nil)
+			return cli.Show(cmd, f, adminapi.GetPrices, func(out io.Writer, prices *adminapi.Prices) error {
+				return printPrices(out, cli.ScreenLanguage(cmd), prices)
+			}, nil)
 		},
 	})
 }
 
-func printPrices(out io.Writer, prices *adminapi.Prices) error {
-	table := cli.NewTable(out)
+func printPrices(out io.Writer, words *wording.Language, prices *adminapi.Prices) error {
+	table := cli.NewTableIn(out, words)
 	table.Rowf("CLASS\tPRICE\tTEMPLATES")
 	for _, c := range prices.Classes {
 		price := "-"
 		if c.Price != 0 {
 			price = strconv.FormatFloat(c.Price, 'f', -1, 64)
 		}
-		table.Rowf("%s\t%s\t%d", c.Class, price, c.Templates)
+		table.Rowf("%s\t%s\t%d", words.Label("class.", c.Class), price, c.Templates)
 	}
 	return table.Flush()
 }

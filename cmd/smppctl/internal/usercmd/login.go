@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/wording"
 	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/configs/textfile"
 )
@@ -34,6 +35,9 @@ func NewLogin() *cobra.Command {
 			words := cli.TerminalLanguage(cmd)
 			anonymous := adminapi.Client{Addr: node.Addr, CAFile: node.CAFile, Language: words.Code}
 			token, err := obtainToken(cli.NewPrompter(cmd), anonymous, args, paste)
+			if errors.Is(err, adminapi.ErrUnencrypted) && cli.IsTerminal(cmd.OutOrStdout()) {
+				return wording.WithHeading("user.unencrypted", err)
+			}
 			if err != nil {
 				return err
 			}
@@ -79,7 +83,7 @@ func obtainToken(p cli.Prompter, node adminapi.Client, args []string, paste bool
 		}
 		return token, err
 	case paste:
-		return "", err
+		return "", errors.New(cli.ScreenLanguage(p.Cmd).Text("user.no_token"))
 	}
 	typed, err := p.ReadHiddenBytes(cli.Translate(p.Cmd, "user.password"))
 	if err != nil {

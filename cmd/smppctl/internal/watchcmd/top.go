@@ -29,6 +29,7 @@ type topView struct {
 	by           string
 	every        time.Duration
 	frames, rows int
+	words        *wording.Language
 
 	last   journal.Counts // message counts at the previous frame
 	lastAt time.Time
@@ -47,13 +48,14 @@ func NewTop() *cobra.Command {
 }
 
 func (v *topView) run(cmd *cobra.Command, _ []string) error {
+	v.words = cli.ScreenLanguage(cmd)
 	switch {
 	case !slices.Contains([]string{"account", "template", "route"}, v.by):
-		return errors.New("--by must be account, template or route")
+		return errors.New(v.words.Text("top.bad_by"))
 	case v.every < 100*time.Millisecond:
-		return errors.New("--every must be at least 100ms")
+		return errors.New(v.words.Text("top.bad_every"))
 	case v.frames < 0 || v.rows < 0:
-		return errors.New("--frames and --rows must not be negative")
+		return errors.New(v.words.Text("top.negative"))
 	}
 	ctx, out := cmd.Context(), cmd.OutOrStdout()
 	if !cli.IsTerminal(out) && !cmd.Flags().Changed("frames") {
@@ -67,7 +69,7 @@ func (v *topView) run(cmd *cobra.Command, _ []string) error {
 		case err != nil && (number == 1 || number == v.frames):
 			return err
 		case err != nil: // The node may be restarting. Show the error and continue.
-			fmt.Fprintln(&frame, err)
+			fmt.Fprintln(&frame, v.words.CallError(err))
 		}
 		clearScreen(out)
 		if _, err := frame.WriteTo(out); err != nil || number == v.frames {
@@ -89,16 +91,16 @@ func clearScreen(out io.Writer) {
 }
 
 func (v *topView) draw(ctx context.Context, out io.Writer) error {
-	if err := printStatus(ctx, out, v.node, wording.Languages()[cli.English]); err != nil {
+	if err := printStatus(ctx, out, v.node, v.words); err != nil {
 		return err
 	}
-	table, now := cli.NewTable(out), time.Now()
+	table, now := cli.NewTableIn(out, v.words), time.Now()
 	table.Rowf("")
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Second) // A slow count must not freeze the screen.
 	defer cancel()
 	query := journal.CountQuery{Filter: journal.Filter{Since: journal.DayOf(now).Start()}, By: []string{v.by}}
 	if counts, err := adminapi.CountMessages.Call(ctx, v.node, query, nil); err != nil {
-		table.Rowf("no rates: %s", cli.JournalError(err).Error())
+		table.Rowf("no rates: %s", v.words.CallError(cli.JournalError(err)))
 	} else {
 		v.addRates(table, counts, now)
 	}
@@ -128,8 +130,8 @@ func (v *topView) addRates(table *cli.Table, counts journal.Counts, now time.Tim
 		table.Rowf("%s\t%s\t%s\t%s\t%d\t%d\t%d", name, rate(s.Accepted-old.Accepted), rate(s.Delivered-old.Delivered),
 			rate(s.Failed-old.Failed), s.Accepted-s.Ended, s.Accepted, s.Failed)
 	}
-	table.Rowf("%s\tACCEPTED/S\tDELIVERED/S\tFAILED/S\tUNFINISHED\tTODAY\tFAILED", strings.ToUpper(v.by))
-	row("(total)", counts.Total, v.last.Total)
+	table.Rowf("%s\tACCEPTED/S\tDELIVERED/S\tFAILED/S\tUNFINISHED\tTODAY\tFAILED", strings.ToUpper(v.words.Label("column.", v.by)))
+	row(v.words.Sprintf("(total)"), counts.Total, v.last.Total)
 	for _, g := range counts.Groups[:min(len(counts.Groups), v.rows)] {
 		row(cmp.Or(g.Key[v.by], "-"), g.Sums, before[g.Key[v.by]])
 	}

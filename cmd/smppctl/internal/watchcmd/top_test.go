@@ -5,13 +5,14 @@ import (
 	"testing"
 	"time"
 
+	"smppbridge/cmd/internal/wording"
 	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/store/journal"
 )
 
 func TestTopRanksByRate(t *testing.T) {
 	var out strings.Builder
-	v, table := topView{by: "account", rows: 1}, cli.NewTable(&out)
+	v, table := topView{by: "account", rows: 1, words: wording.Languages()[cli.English]}, cli.NewTable(&out)
 	for i, frame := range []struct{ day, big, busy int64 }{{0, 900, 10}, {0, 902, 31}, {1, 1, 3}} {
 		v.addRates(table, journal.Counts{Since: time.Unix(frame.day*86400, 0), Groups: []journal.Group{
 			{Key: map[string]string{"account": "big"}, Sums: journal.Sums{Accepted: frame.big}},

@@ -91,7 +91,7 @@ func TestLimitedUserSeesTheFallbackTemplate(t *testing.T) {
 func TestLimitedUserListsOnlyOwnOptOuts(t *testing.T) {
 	InFakeTime(t, func(t *testing.T) {
 		s := StartSystem(t, func(o *node.Options) {
-			o.Policy = bytes.Replace(o.Policy, []byte("binds: 5,"), []byte("binds: 5, opt_out: {classes: [notice]},"), 1)
+			o.Policy = bytes.Replace(o.Policy, []byte("binds: 5,"), []byte("binds: 5, opt_out: {classes: [notice, otp]},"), 1)
 		})
 		site := &MarkedSite{System: s, Root: RootOf(s)}
 		site.Root.Add("boss", "admin", true)
@@ -115,6 +115,8 @@ func TestLimitedUserListsOnlyOwnOptOuts(t *testing.T) {
 		Want(t, "pages", strings.Join(pages, " "), "13600000000 | 13900000000 |")
 		blocks := c.Expect(200, `POST /v1/phones/blocks {"phone":"`+MarkedPhone+`"}`).Body
 		Want(t, "a search for the phone explains its refusals", strings.Contains(blocks, adminapi.BlockOptOut), true)
+		c.Browse(200, "/messages", "q", MarkedPhone).Shows("stops these classes: notice.", "never stops one-time codes", "!opt_out.classes")
+		c.Browse(200, "/messages", "q", "13600000000").Shows("stops these classes: notice, otp.", "!never stops")
 	})
 }
 

@@ -184,7 +184,8 @@ func TestBlocksOfAPhoneAreListedAndEnded(t *testing.T) {
 		root := RootOf(s)
 		root.Expect(200, fmt.Sprintf(`POST /v1/optouts {"account":"otp","add":[%q]}`, Phone))
 		blocks := func(line string) string {
-			return strings.Join(regexp.MustCompile(`test|otp|opt_out|dead_number|error`).FindAllString(root.Try(line).Body, -1), " ")
+			body := regexp.MustCompile(`"effect":[^}]*`).ReplaceAllString(root.Try(line).Body, "") // otp is also a class.
+			return strings.Join(regexp.MustCompile(`test|otp|opt_out|dead_number|error`).FindAllString(body, -1), " ")
 		}
 		s.Eventually("both blocks are listed", func() bool {
 			return blocks(`POST /v1/phones/blocks {"same_phone":"0000000001"}`) == "test dead_number otp opt_out"

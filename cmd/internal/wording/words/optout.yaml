@@ -1,0 +1,12 @@
+# What an opt-out stops, for smppctl and the console.
+optout.stopped: ["Opting out stops these classes: {1}.", "退订后停发的类别：{1}。"]
+optout.no_class: ["none", "无"]
+optout.still_sent: ["Still sent: {1}.", "仍会发送：{1}。"]
+optout.shared: ["This opt-out applies to all accounts, so it never stops one-time codes.", "该退订适用于所有账号，因此始终不拦截验证码。"]
+optout.stop_more: ["To stop a class for all opted-out numbers, add it to the account's\nopt_out.classes in the policy.", "如要对所有已退订的号码停发某个类别，请将其加入策略中该账号的 opt_out.classes。"]
+optout.stop_codes: ["To stop one-time codes too, which these recipients may need to log in:", "如要连验证码也停发（这些客户可能因此无法登录）："]
+optout.disabled: ["All classes are still sent, because the account has opt_out.enabled: false.", "该账号设置了 opt_out.enabled: false，所有类别仍会发送。"]
+optout.enable: ["To stop the classes in opt_out.classes, set it to true in the policy.", "在策略中将其改为 true，即可停发 opt_out.classes 中的类别。"]
+optout.unknown: ["Only the classes in the account's opt_out.classes stop (default: promotion).", "只停发该账号 opt_out.classes 中的类别（默认只有推广短信）。"]
+optout.by.message: ["message", "客户回复"]
+optout.by.operator: ["operator", "操作员录入"]
