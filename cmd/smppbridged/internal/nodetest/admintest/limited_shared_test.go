@@ -92,6 +92,7 @@ func TestLimitedUserListsOnlyOwnOptOuts(t *testing.T) {
 	InFakeTime(t, func(t *testing.T) {
 		s := StartSystem(t, func(o *node.Options) {
 			o.Policy = bytes.Replace(o.Policy, []byte("binds: 5,"), []byte("binds: 5, opt_out: {classes: [notice, otp]},"), 1)
+			o.Policy = bytes.Replace(o.Policy, []byte("[SMS_100000003]"), []byte("[SMS_100000001, SMS_100000003]"), 1)
 		})
 		site := &MarkedSite{System: s, Root: RootOf(s)}
 		site.Root.Add("boss", "admin", true)
