@@ -58,6 +58,7 @@ import (
 	"smppbridge/cmd/smppctl/internal/clustercmd"
 	"smppbridge/cmd/smppctl/internal/findcmd"
 	"smppbridge/cmd/smppctl/internal/investigatecmd"
+	"smppbridge/cmd/smppctl/internal/mistake"
 	"smppbridge/cmd/smppctl/internal/optoutcmd"
 	"smppbridge/cmd/smppctl/internal/pausecmd"
 	"smppbridge/cmd/smppctl/internal/policycmd"
@@ -80,7 +81,12 @@ func run() int {
 	// Printing the error can block. Restore the default signal handling first, so that Ctrl-C
 	// ends the process.
 	signal.Stop(signals)
-	if err != nil {
+	if err == nil {
+		return 0
+	}
+	// Scripts get Cobra's errors as they were released.
+	isExplained := cli.IsTerminal(stderr) && mistake.Explain(stderr, root, args, err)
+	if !isExplained {
 		fmt.Fprintln(stderr, "smppctl:", err)
 	}
 	return exitCode(err)

@@ -75,8 +75,9 @@ type devNode struct {
 	dataDir string
 	command func(args string) *exec.Cmd
 
-	columns uint16   // the width of the terminal of onTerminal; 0 = unknown
-	locale  []string // its additional environment variables
+	columns     uint16   // the width of the terminal of onTerminal; 0 = unknown
+	locale      []string // its additional environment variables
+	showsErrors bool     // whether it is standard error too
 }
 
 func startDevNode(t *testing.T, flags ...string) *devNode {
@@ -173,12 +174,14 @@ func (n *devNode) onTerminal(args string, typed ...string) string {
 // tryOnTerminal is like onTerminal, for a command that may fail.
 func (n *devNode) tryOnTerminal(args string, typed ...string) (string, error) {
 	n.t.Helper()
-	screen, terminal := daemontest.OpenTerminal(n.t)
+	screen, terminal := n.openTerminal()
 	defer screen.Close()
-	n.check(unix.IoctlSetWinsize(int(terminal.Fd()), unix.TIOCSWINSZ, &unix.Winsize{Col: n.columns}))
 	cmd := n.command(args)
 	cmd.Env = append(cmd.Env, n.locale...)
 	cmd.Stdin, cmd.Stdout = terminal, terminal
+	if n.showsErrors {
+		cmd.Stderr = terminal
+	}
 	for _, line := range typed {
 		_, err := fmt.Fprintln(screen, line)
 		n.check(err)
@@ -187,4 +190,17 @@ func (n *devNode) tryOnTerminal(args string, typed ...string) (string, error) {
 	n.check(terminal.Close())
 	out, _ := io.ReadAll(screen) // The error is expected: Linux returns EIO after the program exits.
 	return string(out), cmd.Wait()
+}
+
+// openTerminal returns both ends of a pseudo-terminal.
+func (n *devNode) openTerminal() (screen, terminal *os.File) {
+	screen, err := os.OpenFile("/dev/ptmx", os.O_RDWR|unix.O_NOCTTY, 0)
+	n.check(err)
+	n.check(unix.IoctlSetPointerInt(int(screen.Fd()), unix.TIOCSPTLCK, 0))
+	number, err := unix.IoctlGetUint32(int(screen.Fd()), unix.TIOCGPTN)
+	n.check(err)
+	terminal, err = os.OpenFile(fmt.Sprint("/dev/pts/", number), os.O_RDWR|unix.O_NOCTTY, 0)
+	n.check(err)
+	n.check(unix.IoctlSetWinsize(int(terminal.Fd()), unix.TIOCSWINSZ, &unix.Winsize{Col: n.columns}))
+	return screen, terminal
 }

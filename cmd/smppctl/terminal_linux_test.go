@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"smppbridge/cmd/internal/terminal"
+	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/cmd/smppctl/internal/policycmd"
 )
 
@@ -41,11 +42,24 @@ func TestDailyUse(t *testing.T) {
 	n.eventually("template list", "SMS_100000001")
 	wantParts(t, n.run("template pull"), "code: SMS_100000001")
 
+	// Answers that would mislead without a hint.
+	n.showsErrors = true
+	for args, want := range map[string]string{
+		"template explain hello":        "Add --account",
+		"template coverage " + texts:    "Add --account",
+		"resume account shop --lang zh": "未暂停",
+	} {
+		out, _ := n.tryOnTerminal(args) // Two of them fail.
+		wantParts(t, out, want)
+	}
+	n.showsErrors = false
+
 	// A narrow terminal.
 	for _, n.columns = range []uint16{100, 80, 50} {
 		out := n.onTerminal("find")
 		wantParts(t, out, "0000000002", "138****0001", "failed")
-		for line := range strings.Lines(out + n.onTerminal("find --refused")) {
+		wantParts(t, cli.OneLine(out), "the provider rejected the phone number")
+		for line := range strings.Lines(out + n.onTerminal("find --refused") + n.onTerminal("routes") + n.onTerminal("audit")) {
 			if terminal.Width(nil, strings.TrimRight(line, "\r\n")) > int(n.columns) {
 				t.Errorf("a line is longer than %d columns: %s", n.columns, line)
 			}

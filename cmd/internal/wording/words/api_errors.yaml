@@ -15,6 +15,7 @@ api_error.no_journal: ["this node has no journal", "本节点未保存短信记�
 api_error.name: ["not in the policy in force", "当前策略中没有该名称，请核对。"]
 api_error.template: ["the account has no such template", "该账号没有这个模板，请核对模板编号。"]
 api_error.pause: ["invalid pause", "无法暂停，请检查对象和方式，或缩短原因。"]
+api_error.not_paused: ["is not paused", "该对象未暂停，请核对类型和名称。"]
 api_error.role: ["this request needs the role", "您的角色无权执行此操作，请联系管理员。"]
 api_error.limited: ["is limited to these accounts", "您的权限仅限部分账号，无法查看或操作该对象。"]
 api_error.central_pause: ["an operator of all accounts has set this pause", "此暂停须由不限账号的操作员修改或解除。"]

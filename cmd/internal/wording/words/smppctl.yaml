@@ -29,6 +29,7 @@ smppctl.newest_to_phone: ["This is the newest message to {1}. smppctl find lists
 smppctl.following: ["Waiting for messages to end. Ctrl-C stops.", "正在等待短信结束，按 Ctrl-C 退出。"]
 smppctl.cloud_account: ["cloud account", "云账号"]
 smppctl.no_signature: ["(none)", "（无）"]
+smppctl.needs_account: ["No default signature applies without an account. Add --account SYSTEM_ID.", "未指定账号，因此没有使用默认签名。请加上 --account 账号 后重试。"]
 smppctl.matches: ["matches", "匹配"]
 smppctl.and: [" and ", " 和 "]
 smppctl.sentence: ["{1}.", "{1}。"]

@@ -162,6 +162,9 @@ func (e *Export[T]) chooseColumns() (shown []int) {
 		for _, row := range e.table.Rows {
 			widths[i] = max(widths[i], e.table.width(row[i])+columnGap)
 		}
+		if i == len(widths)-1 { // The last column can wrap.
+			widths[i] = min(widths[i], max(minRoom, e.width/4)+columnGap)
+		}
 		shown, total = append(shown, i), total+widths[i]
 	}
 	var dropped []int
@@ -180,8 +183,7 @@ func (e *Export[T]) chooseColumns() (shown []int) {
 	return shown
 }
 
-// fit removes the columns that do not fit from the buffered rows. If the last one is still too
-// long, it continues on the next lines.
+// fit removes the columns that do not fit from the buffered rows.
 func (e *Export[T]) fit() {
 	if e.shown == nil {
 		e.shown = e.chooseColumns()
@@ -195,35 +197,6 @@ func (e *Export[T]) fit() {
 		rows = append(rows, row)
 	}
 	e.table.Rows, e.table.widths = rows, e.table.columnWidths(rows)
-	room, last := e.width, len(e.shown)-1
-	for _, w := range e.table.widths {
-		room -= w + columnGap
-	}
-	const minRoom = 8
-	if room < minRoom {
-		return
-	}
-	e.table.Rows = nil
-	for _, row := range rows {
-		for rest := row[last]; rest != ""; row = make([]string, len(row)) {
-			row[last], rest = e.table.cutToWidth(rest, room)
-			e.table.Rows = append(e.table.Rows, row)
-		}
-	}
-}
-
-// cutToWidth splits s where a line of the given width ends, at a space if there is one.
-func (t *Table) cutToWidth(s string, width int) (line, rest string) {
-	used := 0
-	for i, r := range s {
-		if used += t.width(string(r)); used > width {
-			if space := strings.LastIndexByte(s[:i+1], ' '); space > i/2 {
-				return s[:space], s[space+1:]
-			}
-			return s[:i], s[i:]
-		}
-	}
-	return s, ""
 }
 
 // Close prints the buffered rows. More rows may follow, and line up with these.

@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"cmp"
 	"io"
+	"math"
 	"reflect"
 	"slices"
 	"strings"
@@ -12,8 +13,11 @@ import (
 	"smppbridge/cmd/internal/wording"
 )
 
-// columnGap is the minimum number of spaces between two cells.
-const columnGap = 2
+const (
+	columnGap  = 2  // the minimum number of spaces between two cells
+	minRoom    = 20 // the narrowest column that text is wrapped into; a date with its time fits
+	foldIndent = 4  // of the columns that continue a row on another line
+)
 
 // A Table prints rows with aligned columns. It measures each cell by its width in a
 // terminal. A Chinese character is twice as wide as a Latin letter.
@@ -45,22 +49,76 @@ func (t *Table) Rowf(format string, args ...any) {
 	t.Rows = append(t.Rows, row)
 }
 
-// Flush writes the rows.
+// Flush writes the rows. On a terminal, a cell wraps at the right edge, and the columns that have
+// no room continue on the next line.
 func (t *Table) Flush() error {
 	w := bufio.NewWriter(t.Out) // write errors are reported by w.Flush
-	var widths []int
+	limit := t.limit()
+	var starts []int
 	for i, row := range t.Rows {
 		if i == 0 || len(t.Rows[i-1]) == 1 {
-			widths = t.columnWidths(t.Rows[i:])
+			starts = t.columnStarts(t.Rows[i:], limit)
 		}
-		last := len(row) - 1
-		for column, cell := range row[:last] {
-			w.WriteString(cell + strings.Repeat(" ", widths[column]-t.width(cell)+columnGap))
-		}
-		w.WriteString(row[last] + "\n")
+		w.WriteString(t.formatRow(row, starts, limit))
 	}
 	t.Rows = nil
 	return w.Flush()
+}
+
+// limit returns the maximum width of a line.
+func (t *Table) limit() int { return cmp.Or(terminalWidth(t.screen), math.MaxInt) }
+
+// columnStarts returns the position of each column for the rows before the next heading.
+func (t *Table) columnStarts(rows [][]string, limit int) []int {
+	widths := t.columnWidths(rows)
+	needs := make([]int, len(widths)+1)
+	for _, row := range rows {
+		if len(row) == 1 {
+			break
+		}
+		for column, cell := range row {
+			needs[column] = max(needs[column], min(t.width(cell), minRoom))
+		}
+	}
+	starts := []int{0}
+	for column, width := range widths {
+		next := starts[column] + width + columnGap
+		if next+needs[column+1] > limit {
+			next = foldIndent
+		}
+		starts = append(starts, next)
+	}
+	return starts
+}
+
+// formatRow returns the lines of one row.
+func (t *Table) formatRow(row []string, starts []int, limit int) string {
+	var b strings.Builder
+	used := 0 // the width of the last line
+	for column, cell := range row {
+		isFolded := column > 0 && starts[column] <= starts[column-1]
+		if isFolded && strings.Join(row[column:], "") == "" {
+			break
+		}
+		lines := []string{cell}
+		if room := limit - starts[column]; t.width(cell) > room {
+			lines = t.wrap(cell, room)
+		}
+		for i, line := range lines {
+			start := starts[column]
+			if start+t.width(line) > limit { // It cannot be broken, so it moves left.
+				start = min(start, foldIndent)
+			}
+			overlaps := used > 0 && used+columnGap > start
+			if i > 0 || overlaps {
+				b.WriteByte('\n')
+				used = 0
+			}
+			b.WriteString(strings.Repeat(" ", start-used) + line)
+			used = start + t.width(line)
+		}
+	}
+	return b.String() + "\n"
 }
 
 // columnWidths returns the width of each column for the rows before the next heading. It

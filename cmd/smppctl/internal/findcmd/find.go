@@ -14,6 +14,7 @@ import (
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/wording"
 	"smppbridge/cmd/smppctl/internal/cli"
+	"smppbridge/configs/textfile"
 	"smppbridge/store/errcode"
 	"smppbridge/store/journal"
 )
@@ -94,7 +95,7 @@ Gaps in the journal are reported on standard error.` + cli.TimesHelp,
 
 func onlyFilterFlags(cmd *cobra.Command, args []string) error {
 	if len(args) > 0 {
-		return errors.New(cmd.Name() + " accepts only flags; put --phone before a phone number, or --id before an id")
+		return textfile.Errorf("%s accepts only flags; put --phone before a phone number, or --id before an id", cmd.Name())
 	}
 	return nil
 }
@@ -197,7 +198,7 @@ func messageRows(records []journal.Record) []messageRow {
 
 func (f *findFlags) newExport(cmd *cobra.Command) *cli.Export[messageRow] {
 	return cli.NewExport(cmd.OutOrStdout(), f.format, f.columns()).TranslateHeads(cmd).
-		Dropping("template", "code", f.words.Text("smppctl.explanation"), "err", "account", "accepted (UTC+8)")
+		Dropping("template", "code", "state", "err", "account", "accepted (UTC+8)") // The explanation includes the state.
 }
 
 func (f *findFlags) columns() []cli.Column[messageRow] {

@@ -69,6 +69,9 @@ func runCoverage(cmd *cobra.Command, f coverageFlags, path string) error {
 	if err := c.print(cmd.OutOrStdout(), f); err != nil {
 		return err
 	}
+	if c.hasUnsigned {
+		f.suggestAccount(cmd)
+	}
 	if c.total > 0 && 100*float64(c.total-c.misses) < f.least*float64(c.total) {
 		return errCoverage
 	}
@@ -83,6 +86,7 @@ type coverage struct {
 	total, misses int
 	matched       map[string]int // number of matches for each template
 	missed        map[missKey]*miss
+	hasUnsigned   bool // a text was refused because it has no signature
 }
 
 // A missKey identifies a group of similar texts that the policy refuses. The key does not
@@ -137,6 +141,7 @@ func (c *coverage) count(text string) {
 		return
 	}
 	c.misses++
+	c.hasUnsigned = c.hasUnsigned || lacksSignature(v)
 	key := missKey{shape: template.Shape(text), why: c.words.Detail(v.Why)}
 	if code := cmp.Or(v.Refusal.Nearest, v.Refusal.Template); code != "" {
 		difference := cmp.Or(c.explainer.MaskedMismatch(code, text), errFits)

@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"smppbridge/bridge/policy"
+	"smppbridge/bridge/template"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/wording"
 	"smppbridge/cmd/smppctl/internal/cli"
@@ -64,10 +65,24 @@ func runExplain(cmd *cobra.Command, f ExplainFlags, text string) error {
 	if err := PrintExplanation(cmd.OutOrStdout(), words, &e); err != nil || e.Match != nil {
 		return err
 	}
+	if lacksSignature(e.Verdict) {
+		f.suggestAccount(cmd)
+	}
 	if e.FallbackTemplate != "" {
 		return textfile.Errorf("%w, nor does the account's fallback template: %s", ErrNoMatch, EscapeInvisible(e.Why))
 	}
 	return ErrNoMatch
+}
+
+func lacksSignature(v policy.Verdict) bool {
+	return v.Refusal != nil && v.Refusal.Reason == template.NoSignature.String()
+}
+
+// suggestAccount explains why a text that an account can send has no signature here.
+func (f ExplainFlags) suggestAccount(cmd *cobra.Command) {
+	if f.Account == "" && cli.IsTerminal(cmd.ErrOrStderr()) {
+		cmd.PrintErrln(cli.TerminalLanguage(cmd).Text("smppctl.needs_account"))
+	}
 }
 
 // Explain matches text against the templates in the --policy file. Without that flag, the

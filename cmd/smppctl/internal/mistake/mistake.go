@@ -1,0 +1,182 @@
+// Package mistake explains an invalid command line to a person at a terminal.
+//
+// An explanation names commands and flags, but never an argument or a value, because any of them
+// may be a misplaced password. Suggestions are only printed, never run.
+package mistake
+
+import (
+	"errors"
+	"io"
+	"regexp"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"smppbridge/cmd/internal/wording"
+	"smppbridge/cmd/smppctl/internal/cli"
+)
+
+// cobraErrors maps a key of words/mistakes.yaml to Cobra's text, because its errors have no types.
+// The submatch lists flags.
+var cobraErrors = map[string]*regexp.Regexp{
+	"command":   regexp.MustCompile(`^unknown command ()`),
+	"arguments": regexp.MustCompile(`^(?:accepts|requires) [\w ]+ arg\(s\)()`),
+	"required":  regexp.MustCompile(`^required flag\(s\) (.+) not set$`),
+	"one_of":    regexp.MustCompile(`^at least one of the flags in the group (.+) is required$`),
+	"together":  regexp.MustCompile(`^if any flags in the group (.+) are set they must all be set`),
+	"exclusive": regexp.MustCompile(`^if any flags in the group .+ none of the others can be; (.+) were all set$`),
+}
+
+var flagName = regexp.MustCompile(`[\w-]+`)
+
+// An explanation collects the lines about one command line.
+type explanation struct {
+	cmd   *cobra.Command // the last command that was recognized
+	args  []string       // the positional arguments after it
+	words *wording.Language
+	table *cli.Table
+}
+
+// Explain prints the cause of err and a way forward, if err is Cobra's error about the command line
+// args. For any other error, it prints nothing and returns false.
+func Explain(out io.Writer, root *cobra.Command, args []string, err error) bool {
+	kind, flags := classify(err)
+	if kind == "" {
+		return false
+	}
+	e := newExplanation(out, root, args)
+	unknown, isUnknownFlag := errors.AsType[*pflag.NotExistError](err)
+	switch {
+	case e.cmd.HasSubCommands() && len(e.args) > 0: // The flags of an unknown command are unknown too.
+		e.unknownCommand()
+	case isUnknownFlag:
+		e.unknownFlag(unknown)
+	default:
+		e.say(kind, "--"+strings.Join(flags, e.words.Text("manual.comma")+"--"))
+		e.describeFlags(flags)
+		e.suggest(similarGroups(e.cmd, e.args))
+		e.say("usage", strings.Replace(e.cmd.UseLine(), "[flags]", e.words.Help("[flags]"), 1))
+	}
+	if e.cmd == root {
+		e.say("see", "smppctl help all")
+	} else {
+		e.say("see", e.cmd.CommandPath()+" --help")
+	}
+	_ = e.table.Flush() // There is nowhere left to report an error.
+	return true
+}
+
+// classify returns the key that describes a mistake, and the flags concerned. The key is empty for
+// other errors.
+func classify(err error) (kind string, flags []string) {
+	if _, ok := errors.AsType[*pflag.NotExistError](err); ok {
+		return "flag", nil
+	}
+	if _, ok := errors.AsType[*pflag.InvalidSyntaxError](err); ok {
+		return "syntax", nil
+	}
+	if missing, ok := errors.AsType[*pflag.ValueRequiredError](err); ok {
+		return "no_value", []string{missing.GetFlag().Name}
+	}
+	if invalid, ok := errors.AsType[*pflag.InvalidValueError](err); ok {
+		return classifyValue(invalid), []string{invalid.GetFlag().Name}
+	}
+	for errors.Unwrap(err) != nil {
+		err = errors.Unwrap(err)
+	}
+	for kind, pattern := range cobraErrors {
+		if match := pattern.FindStringSubmatch(err.Error()); match != nil {
+			return kind, flagName.FindAllString(match[1], -1)
+		}
+	}
+	return "", nil
+}
+
+// classifyValue does not use the parser's error, because that repeats the value.
+func classifyValue(err *pflag.InvalidValueError) string {
+	switch err.GetFlag().Value.Type() {
+	case "bool", "boolfunc":
+		return "switch"
+	case "duration":
+		return "duration"
+	case "int", "int64", "uint", "uint64":
+		return "integer"
+	}
+	if strings.TrimSpace(err.GetValue()) == "" {
+		return "no_value"
+	}
+	return "value"
+}
+
+// newExplanation parses args again, because Cobra stops at the mistake and may not have seen --lang.
+func newExplanation(out io.Writer, root *cobra.Command, args []string) explanation {
+	cmd, rest, _ := root.Find(args) // After an error, cmd is root.
+	flags := pflag.NewFlagSet("", pflag.ContinueOnError)
+	flags.SetOutput(io.Discard)
+	flags.ParseErrorsAllowlist.UnknownFlags = true
+	flags.AddFlag(cmd.Flag("lang"))
+	flags.BoolP("help", "h", false, "")
+	_ = flags.Parse(rest) // The arguments before an error are enough.
+	return explanation{cmd, flags.Args(), cli.TerminalLanguage(cmd), cli.NewTable(out)}
+}
+
+func (e explanation) unknownCommand() {
+	e.say("command")
+	if similar := similarCommands(e.cmd, e.args); len(similar) > 0 {
+		e.suggest(similar)
+		return
+	}
+	e.list("commands", subcommandNames(e.cmd))
+}
+
+func (e explanation) unknownFlag(err *pflag.NotExistError) {
+	name := err.GetSpecifiedName()
+	if letters := err.GetSpecifiedShortnames(); letters != "" { // such as -account, or -pPASSWORD
+		name, _, _ = strings.Cut(letters, "=")
+	}
+	names := flagNames(e.cmd)
+	belongsElsewhere := e.cmd.Flag(name) == nil && anyCommandHasFlag(e.cmd.Root(), name)
+	if belongsElsewhere {
+		e.say("other_flag", "--"+name)
+	} else {
+		e.say("flag")
+	}
+	if similar := similarNames(name, names, flagSynonyms); len(similar) > 0 {
+		e.say("suggestion")
+		e.describeFlags(similar)
+		return
+	}
+	if e.cmd.HasSubCommands() {
+		e.list("commands", subcommandNames(e.cmd))
+	}
+	e.list("flags", withPrefix("--", names))
+}
+
+func (e explanation) describeFlags(names []string) {
+	for _, name := range names {
+		_, usage := pflag.UnquoteUsage(e.cmd.Flag(name))
+		if name == "help" { // Cobra's sentence has no translation.
+			usage = ""
+		}
+		e.table.Rowf("  --%s\t%s", name, e.words.Help(usage))
+	}
+}
+
+func (e explanation) suggest(commands []string) {
+	if len(commands) > 0 {
+		e.say("suggestion")
+	}
+	for _, command := range commands {
+		e.table.Rowf("  %s", command)
+	}
+}
+
+func (e explanation) list(heading string, names []string) {
+	e.say(heading)
+	e.table.Rowf("  %s", strings.Join(names, ", "))
+}
+
+func (e explanation) say(key string, args ...any) {
+	e.table.Paragraph(e.words.Text("mistake."+key, args...))
+}

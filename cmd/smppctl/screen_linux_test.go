@@ -1,0 +1,169 @@
+package main
+
+import (
+	"io"
+	"os/exec"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/spf13/cobra"
+
+	"smppbridge/cmd/internal/terminal"
+	"smppbridge/cmd/smppctl/internal/cli"
+	"smppbridge/cmd/smppctl/internal/mistake"
+)
+
+// screenOf returns what print writes to a terminal of the given width.
+func screenOf(t *testing.T, columns uint16, print func(io.Writer)) string {
+	screen, out := (&devNode{t: t, columns: columns}).openTerminal()
+	defer screen.Close()
+	go func() {
+		defer out.Close()
+		print(out)
+	}()
+	shown, _ := io.ReadAll(screen) // Linux returns EIO after the other end is closed.
+	return strings.ReplaceAll(string(shown), "\r", "")
+}
+
+func TestEveryHelpFitsTheTerminal(t *testing.T) {
+	t.Parallel()
+	topics := []string{"", "all"}
+	walkCommands(newRoot(), func(cmd *cobra.Command) {
+		topics = append(topics, strings.TrimPrefix(cmd.CommandPath(), "smppctl "))
+	})
+	commandOrLink := regexp.MustCompile(`^ *((sudo|smppctl|echo)( [^ #]+)+|\S+://\S+)$`)
+	for _, lang := range []string{"en", "zh"} {
+		root := newRoot()
+		for _, topic := range topics {
+			help := screenOf(t, 80, func(out io.Writer) {
+				root.SetOut(out)
+				walkCommands(root, func(cmd *cobra.Command) { cmd.SetOut(nil) })
+				root.SetArgs(strings.Fields("help --lang " + lang + " " + topic))
+				if err := root.Execute(); err != nil {
+					t.Error(err)
+				}
+			})
+			for line := range strings.SplitSeq(help, "\n") {
+				if terminal.Width(nil, line) > 80 && !commandOrLink.MatchString(line) {
+					t.Errorf("help %s (%s) overflows: %s", topic, lang, line)
+				}
+			}
+			if !strings.HasSuffix(help, "/manual/"+lang+"/\n") {
+				t.Errorf("help %s (%s) does not end with the manual's address", topic, lang)
+			}
+		}
+	}
+}
+
+func TestTableFitsTheTerminal(t *testing.T) {
+	t.Parallel()
+	for row, want := range map[string]string{
+		"name\tone two three four five six seven":      "name  one two three four five\n      six seven",
+		"名称\t一二三四五六七八九十一二，三":                           "名称  一二三四五六七八九十一\n      二，三",
+		"2026-01-05 10:00:00\tshop\taccount added\tok": "2026-01-05 10:00:00  shop\n    account added  ok",
+		"name\tRun: smppctl top. Then wait a bit.":     "name  Run:\n      smppctl top.\n      Then wait a bit.",
+		"name\thttp://127.0.0.1:9775/manual/zh/":       "name\n    http://127.0.0.1:9775/manual/zh/",
+		"  1. one two three four five six":             "  1. one two three four five\n     six",
+	} {
+		got := screenOf(t, 30, func(out io.Writer) {
+			table := cli.NewTable(out)
+			table.Rows = [][]string{strings.Split(row, "\t")}
+			_ = table.Flush()
+		})
+		if got != want+"\n" {
+			t.Errorf("got:\n%swant:\n%s", got, want)
+		}
+	}
+}
+
+func TestCommandsAndLinksStayWhole(t *testing.T) {
+	t.Parallel()
+	for _, whole := range []string{
+		"smppctl template remove OLD --use NEW",
+		`"template remove OLD --use NEW"`,
+		"sudo smppctl signature replace 青禾诊所 青禾医院",
+		"smppctl signature replace '青禾（东区）' 青禾",
+		"smppctl pause account a --reason 'leak, again' --refuse",
+		"smppctl cluster certs --dir . n1=... n2=10.0.0.2:7000",
+		"journalctl -u smppbridged",
+		"`ls -l /backup`",
+		"http://127.0.0.1:9775/manual/zh/search?q=模板",
+	} {
+		for _, format := range []string{"x\tUse %s, and wait.", "请使用 %s，然后等待。"} {
+			got := screenOf(t, 10, func(out io.Writer) {
+				table := cli.NewTable(out)
+				table.Rowf(format, whole)
+				_ = table.Flush()
+			})
+			if !strings.Contains(got, whole) {
+				t.Errorf("%s is broken:\n%s", whole, got)
+			}
+		}
+	}
+}
+
+func TestMistakesGetAPointer(t *testing.T) {
+	t.Parallel()
+	const password = "hunter2"
+	english := regexp.MustCompile(`unknown|require|invalid|Usage|See|mistake\.`)
+	for line, want := range map[string]string{
+		"stauts":                           "  smppctl status\n",
+		"export":                           "  smppctl find\n",
+		"explain":                          "  smppctl template explain\n",
+		"create account a":                 "  smppctl account add\n",
+		"accounts add a":                   "  smppctl account add\n",
+		"account list":                     "  smppctl accounts\n",
+		"account delete a --yes":           "  smppctl account remove\n",
+		"account passwd a hunter2":         "  smppctl account password\n",
+		"account hunter2":                  "add, password, remove, set",
+		"optout export":                    "  smppctl optout list\n",
+		"find --acount=hunter2":            "  --account  ",
+		"find -account a":                  "  --account  ",
+		"find --status failed":             "  --state  ",
+		"login -phunter2":                  "--token-file",
+		"login --hunter2":                  "--token-file",
+		"login ---hunter2":                 "smppctl login [NAME]",
+		"login admin hunter2":              "smppctl login [NAME]",
+		"account add a --password=hunter2": "  --password  ",
+		"status --yes":                     "--yes",
+		"find --limit hunter2":             "10\n",
+		"find --format hunter2":            "csv",
+		"find --account":                   "  --account  ",
+		"send --wait 5":                    "30s",
+		"optout list":                      "  --account  ",
+		"trace":                            "  --phone  ",
+		"status --text --json":             "  --text  ",
+		"template file --company hunter2":  "  --organization-code  ",
+	} {
+		for _, lang := range []string{"en", "zh"} {
+			root := newRoot()
+			args := strings.Fields("--lang " + lang + " " + line)
+			var out strings.Builder
+			mistake.Explain(&out, root, args, cli.Execute(root, args, nil))
+			got := out.String()
+			misleads := strings.Contains(got, "smppctl import") || strings.Contains(got, "optout import")
+			isUntranslated := lang == "zh" && english.MatchString(strings.Split(got, "\n")[0])
+			if !strings.Contains(got, want) || strings.Contains(got, password) || misleads || isUntranslated {
+				t.Errorf("%s (%s): want %q, got:\n%s", line, lang, want, got)
+			}
+		}
+	}
+}
+
+func TestExplainedMistakesKeepTheirExitCodes(t *testing.T) {
+	t.Parallel()
+	n := &devNode{t: t, showsErrors: true, locale: []string{"LANG=zh_CN.UTF-8"}}
+	var last *exec.Cmd
+	n.command = func(args string) *exec.Cmd {
+		last = exec.CommandContext(t.Context(), "smppctl", strings.Fields(args)...)
+		last.Env = last.Environ()
+		return last
+	}
+	for args, want := range map[string]int{"help stauts": 0, "stauts": 1, "policy diff --htp x": 2} {
+		out, _ := n.tryOnTerminal(args)
+		if got := last.ProcessState.ExitCode(); got != want || !strings.Contains(out, "您要用的可能是") {
+			t.Errorf("%s: exit code = %d, want %d and a suggestion:\n%s", args, got, want, out)
+		}
+	}
+}
