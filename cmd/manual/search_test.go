@@ -25,6 +25,9 @@ func TestSearch(t *testing.T) {
 		{"en", " ", ""},
 	} {
 		page := get(admin, admin.Root+c.language+"/search?q="+url.QueryEscape(c.query)).Body.String()
+		if !strings.Contains(page, `href="`+admin.Root+c.language+`/support.md#symptoms"`) {
+			t.Errorf("search for %q: no link to the symptoms", c.query)
+		}
 		_, hits, _ := strings.Cut(page, `<div id="hits">`)
 		if c.want == "" && strings.Contains(hits, "<br>") || !strings.Contains(hits, `href="`+admin.Root+c.want) || strings.Contains(page, "<script>") {
 			t.Errorf("search for %q: want a link to %q, got %.1500s", c.query, c.want, hits)
@@ -112,6 +115,7 @@ func TestSymptomsFindTheirPages(t *testing.T) {
 			"disk full": "runbook", "node does not start": "support", "SMS didn't arrive": "support", "can't connect": "support",
 			"how do I rotate the AccessKey?": "providers", "forgot password": "access", "messages stuck": "support",
 			"out of memory": "support", "change port": "node",
+			"template unusable": "support", "console unreachable": "support", "blacklist a number": "support",
 		},
 		"zh": {
 			"收不到短信": "support", "短信没收到": "support", "没有回执": "support", "收不到回执": "support",
@@ -121,6 +125,7 @@ func TestSymptomsFindTheirPages(t *testing.T) {
 			"更换AccessKey": "providers", "轮换AccessKey": "providers", "更换密码": "daily", "从备份恢复": "recovery",
 			"磁盘满了": "support", "无法启动": "support", "短信发不出去": "support", "收到两条": "support",
 			"怎么备份": "daily", "重置密码": "access", "内存不足": "support", "添加节点": "cluster", "修改端口": "node",
+			"模板不能用": "support", "控制台打不开": "support", "拉黑号码": "support",
 		},
 	} {
 		for query, want := range queries {
