@@ -194,13 +194,7 @@ func (n *devNode) tryOnTerminal(args string, typed ...string) (string, error) {
 
 // openTerminal returns both ends of a pseudo-terminal.
 func (n *devNode) openTerminal() (screen, terminal *os.File) {
-	screen, err := os.OpenFile("/dev/ptmx", os.O_RDWR|unix.O_NOCTTY, 0)
-	n.check(err)
-	n.check(unix.IoctlSetPointerInt(int(screen.Fd()), unix.TIOCSPTLCK, 0))
-	number, err := unix.IoctlGetUint32(int(screen.Fd()), unix.TIOCGPTN)
-	n.check(err)
-	terminal, err = os.OpenFile(fmt.Sprint("/dev/pts/", number), os.O_RDWR|unix.O_NOCTTY, 0)
-	n.check(err)
+	screen, terminal = daemontest.OpenTerminal(n.t)
 	n.check(unix.IoctlSetWinsize(int(terminal.Fd()), unix.TIOCSWINSZ, &unix.Winsize{Col: n.columns}))
 	return screen, terminal
 }

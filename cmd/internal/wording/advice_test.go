@@ -241,7 +241,7 @@ func TestEveryCauseHasAdvice(t *testing.T) {
 		causes = append(causes, r.Name)
 	}
 	for key := range l.words {
-		if code, ok := strings.CutPrefix(key, "err."); ok && code != "000" {
+		if code, ok := strings.CutPrefix(key, "err."); ok && code != "000" && !strings.Contains(code, ".") {
 			causes = append(causes, code)
 		}
 	}

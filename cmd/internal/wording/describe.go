@@ -80,7 +80,9 @@ func ending(m *adminapi.Message) string {
 		if Meaning(m.Err, "") == "" {
 			return "was cancelled by " + Canceller(m) + "."
 		}
-	case store.EndRejected, store.EndUndeliverable:
+	case store.EndRejected:
+		reason = m.Code
+	case store.EndUndeliverable:
 	default:
 		verb = "has an unknown outcome"
 	}

@@ -84,10 +84,25 @@ func FailureOf(m journal.Record) string {
 	return errcode.Cause(m.Err, m.Code)
 }
 
+// CauseOf is like [FailureOf], but distinguishes the two sources of err 031. The reason of a message
+// that the provider has rejected is the provider's code.
+func CauseOf(m journal.Record) string {
+	reason := cmp.Or(m.Reason, m.Code)
+	switch {
+	case FailureOf(m) != errcode.Template:
+		return FailureOf(m)
+	case reason == errcode.Template:
+		return errcode.Template + ".bridge"
+	case slices.Contains([]string{"", "expired", "cancelled"}, reason):
+		return errcode.Template
+	}
+	return errcode.Template + ".provider"
+}
+
 // failureClause explains why a message was not delivered, for use after a colon. For an expired
 // message, it names both the expiry and the last error.
 func (l *Language) failureClause(m journal.Record) string {
-	code := FailureOf(m)
+	code := CauseOf(m)
 	if m.Reason == "expired" && code != errcode.Expired {
 		return l.Text("messages.after_error", l.ErrClause(errcode.Expired), l.ErrClause(code))
 	}

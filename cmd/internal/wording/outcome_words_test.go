@@ -10,6 +10,7 @@ import (
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/store"
 	"smppbridge/store/errcode"
+	"smppbridge/store/journal"
 )
 
 func TestWordsCoverStatesErrsAndSteps(t *testing.T) {
@@ -59,5 +60,22 @@ func TestKeptTextWithAForeignErr(t *testing.T) {
 	s := adminapi.KeptState{State: adminapi.KeptCanBeSent, Err: "031", ForeignErr: true}
 	if got := english().KeptCause(s) + english().KeptStep(s); !strings.Contains(got, "SMSC") || strings.Contains(got, "template") {
 		t.Errorf("explanation = %q, want one that names the SMSC and no template", got)
+	}
+}
+
+func TestRejectedTemplateIsNotCalledUnmatched(t *testing.T) {
+	t.Parallel()
+	for reason, want := range map[string]string{
+		"isv.SMS_TEMPLATE_ILLEGAL": "provider rejected the template",
+		"031":                      "approved template matches",
+		"expired":                  "missing or rejected",
+	} {
+		l := ForConsole()[English]
+		m := journal.Record{State: journal.StateFailed, Err: "031", Reason: reason}
+		for _, got := range []string{l.Outcome(m), l.Reason(m.Err, reason)} {
+			if !strings.Contains(got, want) {
+				t.Errorf("%s: got %q, want %q", reason, got, want)
+			}
+		}
 	}
 }

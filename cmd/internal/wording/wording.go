@@ -49,7 +49,7 @@ func (l *Language) Reason(errCode, reason string) string {
 	case reason == store.CodeNotNeeded:
 		return l.Text("message.not_needed")
 	case reason != "expired":
-		return l.ErrText(FailureOf(journal.Record{Err: errCode, Reason: reason}))
+		return l.ErrText(CauseOf(journal.Record{Err: errCode, Reason: reason}))
 	case errCode <= errcode.None || errCode == errcode.Expired:
 		return l.ErrText(errcode.Expired)
 	}

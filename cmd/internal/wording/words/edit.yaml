@@ -50,6 +50,7 @@ edit.rule.burst: ["Enter 1 to 1,000,000, and only together with a rate.", "请�
 edit.rule.daily_quota: ["Enter 1 to 1,000,000,000, or nothing for no limit.", "请输入 1 至 1,000,000,000，不限制请留空。"]
 edit.rule.binds: ["Enter 1 to 10,000.", "请输入 1 至 10,000。"]
 edit.rule.budget: ["A budget needs prices. Set them on the page Statistics, or with smppctl price set.", "设置预算前须先设置单价：请使用“统计”页，或运行 smppctl price set。"]
+edit.rule.budget.console: ["A budget needs prices. Set them on the page Statistics.", "设置预算前须先设置单价：请使用“统计”页。"]
 edit.rule.budget.day: ["Enter 0.01 to 1,000,000,000, or nothing for no limit.", "请输入 0.01 至 1,000,000,000，不限制请留空。"]
 edit.rule.budget.month: ["Enter 0.01 to 1,000,000,000, or nothing for no limit.", "请输入 0.01 至 1,000,000,000，不限制请留空。"]
 edit.rule.bind.from: ["Enter IP addresses or networks, such as 10.0.0.7 or 10.0.0.0/24, each only once.", "请输入 IP 地址或网段，例如 10.0.0.7 或 10.0.0.0/24，且不要重复。"]

@@ -131,7 +131,7 @@ texts.takes: ["{1} of them have another template today, and would leave it.", "�
 texts.fallback: ["{1} of them would leave the fallback template.", "其中 {1} 条将不再使用兜底模板。"]
 texts.misfits: ["{1} of them look like one-time codes or promotional messages, which this class does not protect. Give them their own template first.", "其中 {1} 条像是验证码或推广短信，不适合该模板的类别。请先为它们申请专用模板。"]
 texts.others: ["These accounts get it too, because they may use all templates: {1}.", "以下账号可使用全部模板，因此也会得到该模板：{1}。"]
-texts.diverted: ["These accounts would use this template instead of their fallback template, and some of their messages could be refused: {1}. To prevent that, first set a list of templates on each: smppctl account set NAME templates=CODE,CODE", "以下账号的同类短信会从兜底模板改用该模板，其中一些可能被拒：{1}。如需避免，请先为它们指定可用模板：smppctl account set NAME templates=CODE,CODE"]
+texts.diverted: ["These accounts would use this template instead of their fallback template, and some of their messages could be refused: {1}. To prevent that, first set a list of templates in each account's settings.", "以下账号的同类短信会从兜底模板改用该模板，其中一些可能被拒：{1}。如需避免，请先在这些账号的设置中指定可用模板。"]
 texts.no_others: ["No other account gets it.", "其他账号不会因此得到该模板。"]
 texts.adds_signature: ["The approved signature 【{1}】 is added too. Each account without a list of signatures can then use it.", "同时添加已审核的签名【{1}】。未限定签名的账号此后都可以使用它。"]
 texts.allows_signature: ["The account also gets the signature 【{1}】.", "同时允许该账号使用签名【{1}】。"]

@@ -82,7 +82,7 @@ func (r *request) exportValue(column, value string) string {
 func exportCells(r *request, m journal.Record) []string {
 	var meaning string
 	if m.Reason != "" {
-		meaning = r.words.ErrText(wording.FailureOf(m))
+		meaning = r.words.ErrText(wording.CauseOf(m))
 	}
 	state, class := r.exportValue("state", m.State), r.exportValue("class", m.Class)
 	texts := []string{m.MessageID, m.Account, m.Phone, m.Template, state, m.Err, m.Code, meaning, m.Sign, class, m.Route}
