@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"smppbridge/cmd/smppctl/internal/cli"
+	"smppbridge/cmd/smppctl/internal/mistake"
 )
 
 // dailyCommands lists the commands of the short help, each as an example. The word "help.NAME"
@@ -54,6 +55,11 @@ func addShortHelp(root *cobra.Command) {
 			full(root, nil)
 			return
 		}
+		_, _, err := root.Find(args)
+		if err != nil && cli.IsTerminal(cmd.ErrOrStderr()) {
+			mistake.Explain(cmd.ErrOrStderr(), root, args, err)
+			return
+		}
 		topic(cmd, args)
 	}
 }
@@ -65,6 +71,7 @@ func printShortHelp(cmd *cobra.Command) {
 	for _, example := range dailyCommands {
 		table.Rowf("  smppctl %s\t%s", example, words.Text("help."+strings.Fields(example)[0]))
 	}
+	table.Paragraph(words.Text("help.foot"))
+	table.Paragraph(manualLine(words))
 	_ = table.Flush() // Cobra's help cannot fail.
-	fmt.Fprintln(out, words.Text("help.foot"))
 }

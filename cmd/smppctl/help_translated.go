@@ -4,29 +4,41 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"os"
 	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/wording"
 	"smppbridge/cmd/smppctl/internal/cli"
 )
 
-// addTranslatedHelp makes every command show its help in the terminal's language.
+// addTranslatedHelp makes every command show its help in the terminal's language and width.
+// A pipe gets Cobra's help, which is released.
 func addTranslatedHelp(root *cobra.Command) {
-	english := root.HelpFunc()
+	piped := root.HelpFunc()
 	root.SetHelpFunc(func(cmd *cobra.Command, args []string) {
 		words := cli.ScreenLanguage(cmd)
 		if root.Flag("lang").Changed { // "help COMMAND --lang zh" does not set the command's own flag.
 			words = cli.ScreenLanguage(root)
 		}
-		if words.Code == cli.English {
-			english(cmd, args)
+		if !cli.IsTerminal(cmd.OutOrStdout()) {
+			piped(cmd, args)
 			return
 		}
 		helpPage{cmd.OutOrStdout(), words.Help}.print(cmd)
+		fmt.Fprint(cmd.OutOrStdout(), "\n", manualLine(words), "\n")
 	})
+}
+
+// manualLine gives the manual's address on the node of SMPPCTL_HTTP, or else on the default one.
+func manualLine(words *wording.Language) string {
+	local := adminapi.Client{Addr: adminapi.DefaultAddr}
+	chosen := adminapi.Client{Addr: cmp.Or(os.Getenv(cli.HTTPEnv), local.Addr)}
+	return words.Text("help.manual", cmp.Or(chosen.ManualRoot(), local.ManualRoot())+words.Code+"/")
 }
 
 // A helpPage prints a translated help. Cobra's template cannot, because pflag adds English words.
@@ -37,9 +49,12 @@ type helpPage struct {
 }
 
 func (p helpPage) print(cmd *cobra.Command) {
+	text := cli.NewTable(p.out)
 	for paragraph := range strings.SplitSeq(cmp.Or(cmd.Long, cmd.Short), "\n\n") {
-		fmt.Fprint(p.out, p.translate(paragraph), "\n\n")
+		text.Paragraph(p.translate(paragraph))
+		text.Rowf("")
 	}
+	_ = text.Flush()
 	usage := strings.Replace(cmd.UseLine(), "[flags]", p.translate("[flags]"), 1)
 	if cmd.HasAvailableSubCommands() {
 		usage = cmd.CommandPath() + " " + p.translate("[command]")
@@ -58,7 +73,11 @@ func (p helpPage) printExamples(cmd *cobra.Command) {
 	fmt.Fprintf(p.out, "\n%s\n", p.translate("Examples:"))
 	for line := range strings.SplitSeq(cmd.Example, "\n") {
 		if command, comment, found := strings.Cut(line, " # "); found {
-			line = command + " # " + p.translate(comment)
+			comment = p.translate(comment)
+			line = command + " # " + comment
+			if !cli.NewTable(p.out).Fits(line) {
+				line = "  # " + comment + "\n" + strings.TrimRight(command, " ")
+			}
 		}
 		fmt.Fprintln(p.out, line)
 	}
@@ -102,7 +121,11 @@ func (p helpPage) printFlags(heading string, flags *pflag.FlagSet) {
 		}
 		usage = p.translate(usage)
 		if !slices.Contains([]string{"", "false", "0", "0s", "[]"}, f.DefValue) {
-			usage += fmt.Sprintf(p.translate("(default %s)"), f.DefValue)
+			note := fmt.Sprintf(p.translate("(default %s)"), f.DefValue)
+			if strings.HasPrefix(note, "(") { // A Chinese parenthesis includes its space.
+				usage += " "
+			}
+			usage += note
 		}
 		table.Rowf("  %3s --%s %s\t%s", short, f.Name, value, usage)
 	})

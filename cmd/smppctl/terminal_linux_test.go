@@ -69,8 +69,8 @@ func TestDailyUse(t *testing.T) {
 	wantParts(t, n.onTerminal("routes"), "SINCE (UTC+8)")
 
 	// The help, and the language.
-	if short, all := n.onTerminal("help"), n.onTerminal("help all"); strings.Count(short, "\n") > 20 || strings.ReplaceAll(all, "\r", "") != n.run("help") {
-		t.Errorf("help on a terminal:\n%s\nhelp all:\n%s\nwant a short list, and the help of a pipe", short, all)
+	if short, all := n.onTerminal("help"), n.onTerminal("help all"); strings.Count(short, "\n") > 20 || !strings.Contains(all, "Maintain nodes:") {
+		t.Errorf("help on a terminal:\n%s\nhelp all:\n%s\nwant a short list, and all groups", short, all)
 	}
 	n.locale = []string{"LANG=zh_CN.UTF-8"}
 	english := regexp.MustCompile(`\b[A-Za-z]{2,} [a-z]{2,}\b`)

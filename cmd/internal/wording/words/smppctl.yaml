@@ -65,6 +65,7 @@ help.bill: ["show a month's cost per account", "查看各账号的月度费用"]
 help.init: ["set up a new node", "初始化新节点"]
 help.doctor: ["check this machine and its node", "检查本机及节点"]
 help.foot: ["\n\"smppctl help all\" lists all commands, and \"smppctl help COMMAND\" explains one.\nThe web console is at http://127.0.0.1:9775/ by default.", "\n“smppctl help all”列出全部命令，“smppctl help 命令”查看详细说明。\n网页控制台默认位于 http://127.0.0.1:9775/"]
+help.manual: ["Manual: {1}", "手册：{1}"]
 smppctl.no_id_or_phone: ["no accepted message has this id or phone number; see smppctl find --help", "没有编号或手机号与之相符的已受理短信；参见 smppctl find --help"]
 
 # smppctl resend and redeliver. An English count comes with its noun.

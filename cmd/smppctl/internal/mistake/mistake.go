@@ -155,9 +155,9 @@ func (e explanation) unknownFlag(err *pflag.NotExistError) {
 
 func (e explanation) describeFlags(names []string) {
 	for _, name := range names {
-		_, usage := pflag.UnquoteUsage(e.cmd.Flag(name))
-		if name == "help" { // Cobra's sentence has no translation.
-			usage = ""
+		usage := ""
+		if f := e.cmd.Flag(name); f != nil && name != "help" { // Cobra's sentence for --help has no translation.
+			_, usage = pflag.UnquoteUsage(f)
 		}
 		e.table.Rowf("  --%s\t%s", name, e.words.Help(usage))
 	}

@@ -26,7 +26,7 @@ var commandSynonyms = map[string]string{
 	"incoming": "replies inbox mo",
 	"init":     "setup install",
 	"lint":     "check validate verify",
-	"list":     "ls show get view export status",
+	"list":     "ls show get view info export status",
 	"new":      "add create generate rotate",
 	"off":      "delete del remove rm revoke disable",
 	"optout":   "block unblock blacklist blocklist unsubscribe",
@@ -47,7 +47,6 @@ var commandSynonyms = map[string]string{
 
 // elsewhere lists the guesses for a command that is outside the guessed group.
 var elsewhere = map[string][]string{
-	"accounts":        {"account list", "account ls", "account show", "account get", "account info", "account status"},
 	"pause account":   {"account pause", "account disable", "account stop"},
 	"resume account":  {"account resume", "account enable", "account start"},
 	"pause template":  {"template pause", "template disable"},
