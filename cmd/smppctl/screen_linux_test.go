@@ -64,6 +64,7 @@ func TestTableFitsTheTerminal(t *testing.T) {
 		"2026-01-05 10:00:00\tshop\taccount added\tok": "2026-01-05 10:00:00  shop\n    account added  ok",
 		"name\tRun: smppctl top. Then wait a bit.":     "name  Run:\n      smppctl top.\n      Then wait a bit.",
 		"name\thttp://127.0.0.1:9775/manual/zh/":       "name\n    http://127.0.0.1:9775/manual/zh/",
+		"Run smppctl key new a with the old name":      "Run\nsmppctl key new a\nwith the old name",
 		"  1. one two three four five six":             "  1. one two three four five\n     six",
 	} {
 		got := screenOf(t, 30, func(out io.Writer) {

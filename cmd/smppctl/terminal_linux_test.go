@@ -59,7 +59,10 @@ func TestDailyUse(t *testing.T) {
 		out := n.onTerminal("find")
 		wantParts(t, out, "0000000002", "138****0001", "failed")
 		wantParts(t, cli.OneLine(out), "the provider rejected the phone number")
-		for line := range strings.Lines(out + n.onTerminal("find --refused") + n.onTerminal("routes") + n.onTerminal("audit")) {
+		for _, args := range []string{"find --refused", "routes", "audit", "top --frames 1"} {
+			out += n.onTerminal(args)
+		}
+		for line := range strings.Lines(out) {
 			if terminal.Width(nil, strings.TrimRight(line, "\r\n")) > int(n.columns) {
 				t.Errorf("a line is longer than %d columns: %s", n.columns, line)
 			}

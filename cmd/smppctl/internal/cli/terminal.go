@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"bytes"
 	"fmt"
 	"io"
 	"regexp"
@@ -31,10 +32,19 @@ func (f *StyleFlags) WantsText(cmd *cobra.Command) bool {
 // IsTerminal reports whether out writes to a terminal.
 func IsTerminal(out io.Writer) bool { return terminal.File(unescaped(out)) != nil }
 
-// unescaped returns the writer behind an EscapingWriter, or else out.
+// A Frame buffers output that is formatted for Screen.
+type Frame struct {
+	bytes.Buffer
+	Screen io.Writer
+}
+
+// unescaped returns the writer behind an EscapingWriter or a Frame, or else out.
 func unescaped(out io.Writer) io.Writer {
-	if w, ok := out.(*EscapingWriter); ok {
+	switch w := out.(type) {
+	case *EscapingWriter:
 		return w.Out
+	case *Frame:
+		return unescaped(w.Screen)
 	}
 	return out
 }

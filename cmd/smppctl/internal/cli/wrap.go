@@ -10,7 +10,7 @@ import (
 
 const (
 	// program matches the first word of a command in our help and advice.
-	program = `(?:sudo|smppctl|smppbridged|systemctl|journalctl|timedatectl|chmod|chown|chgrp|echo) `
+	program = `(?:sudo|smppctl|smppbridged|systemctl|journalctl|timedatectl|chmod|chown|chgrp|cat|echo) `
 	// commandChar excludes the characters that end an argument.
 	commandChar = `[^ ，。；：、（）]`
 	// argument cannot end with punctuation, except in quotes or as an ellipsis.
@@ -31,6 +31,8 @@ var (
 		`\B/` + commandChar + `+`, // a path, or a link after its scheme
 	}, "|"))
 	bareCommand = regexp.MustCompile(`^` + program)
+	// beforeProse matches a command up to a word that continues the sentence.
+	beforeProse = regexp.MustCompile(`^(` + program + `[^'"]*?) (?:and|or|with|there|again|shows|lists|names) [a-z]`)
 	// suggestion matches the words that ask the reader to run the command after them.
 	suggestion = regexp.MustCompile(`(?:[:：]|\b[Rr]un|运行) *$`)
 	// label matches the start of a line that its continuation is indented by: spaces, a list
@@ -71,7 +73,7 @@ func (t *Table) wrapLine(text string, room int) (lines []string) {
 
 // splitWords splits text wherever a line may end. Each word keeps its trailing spaces.
 func splitWords(text string) (words []string) {
-	spans := unbreakable.FindAllStringIndex(text, -1)
+	spans := unbreakableSpans(text)
 	start := 0
 	for i, next := range text {
 		for len(spans) > 0 && spans[0][1] <= i {
@@ -85,6 +87,22 @@ func splitWords(text string) (words []string) {
 		}
 	}
 	return append(words, text[start:])
+}
+
+// unbreakableSpans returns the start and end of each command and link in text.
+func unbreakableSpans(text string) (spans [][2]int) {
+	for offset := 0; ; {
+		match := unbreakable.FindStringIndex(text[offset:])
+		if match == nil {
+			return spans
+		}
+		start, end := offset+match[0], offset+match[1]
+		if command := beforeProse.FindStringSubmatch(text[start:end]); command != nil {
+			end = start + len(command[1])
+		}
+		spans = append(spans, [2]int{start, end})
+		offset = end
+	}
 }
 
 // mayBreakBetween allows a line break after spaces and beside a Chinese character. Punctuation

@@ -39,7 +39,7 @@ func (f *findFlags) runRefused(cmd *cobra.Command, filter journal.Filter) error 
 	query.Limit = findPage
 	query.Mistyped = f.format == cli.FormatTable
 	out := cli.NewExport(cmd.OutOrStdout(), f.format, f.refusedColumns())
-	out.TranslateHeads(cmd).Dropping("node", "status", f.words.Text("smppctl.explanation"), "reason", "account")
+	out.TranslateHeads(cmd).Dropping("node", "status", "reason")
 	warnings := refusedWarnings{}
 	defer warnings.print(cmd)
 	var found uint

@@ -1,7 +1,6 @@
 package watchcmd
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -62,7 +61,7 @@ func (v *topView) run(cmd *cobra.Command, _ []string) error {
 		v.frames = 2
 	}
 	for number := 1; ctx.Err() == nil; number++ {
-		var frame bytes.Buffer
+		frame := cli.Frame{Screen: out}
 		switch err := v.draw(ctx, &frame); {
 		case ctx.Err() != nil:
 			return nil
