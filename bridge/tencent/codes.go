@@ -64,7 +64,8 @@ func (e *callError) lacksPermission() bool { return rules[e.code].err == errcode
 // lists and limits per phone prevent abuse, so another provider must not bypass them.
 func (e *callError) concernsOnlyTencent() bool {
 	switch rules[e.code].err {
-	case errcode.CountryUnsupported, errcode.Template, errcode.Signature, errcode.VariableMissing, errcode.VariableInvalid, errcode.TooLong, errcode.VariableHasURL, errcode.Permission, errcode.NumberNotAllowed:
+	case errcode.CountryUnsupported, errcode.Template, errcode.Signature, errcode.VariableMissing, errcode.VariableInvalid,
+		errcode.TooLong, errcode.VariableHasURL, errcode.Permission, errcode.NumberNotAllowed:
 		return e.code != codeCountryBlocked
 	}
 	return false

@@ -173,7 +173,7 @@
   加 --schedule 后，每天自动备份两次。没有 systemd 时，命令会输出一行 cron 配置，
   其中使用 --schedule=run。命令还会设置 cluster.bootstrap: false，使节点丢失数据后等待恢复。
   用 --schedule=off 停止定时备份。
-'To test or restore a backup, see: smppbridged recover --help': '测试备份和恢复的方法见：smppbridged recover --help'
+'To test or restore a backup, see: smppbridged recover --help': '如要测试备份或从备份恢复，参见：smppbridged recover --help'
 'the node''s configuration file (default: /etc/smppbridge/smppbridged.yaml, or the one beside the node''s data)': '节点的配置文件（默认：/etc/smppbridge/smppbridged.yaml，或节点数据目录旁的那一份）'
 'also back up twice a day from now on; --schedule=off ends that': '今后每天自动备份两次；--schedule=off 停止'
 

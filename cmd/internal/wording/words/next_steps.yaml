@@ -86,7 +86,7 @@ next.TemplateVariablesDiffer: ["Copy the approved text from Alibaba Cloud's cons
 next.SignatureUnregistered: ["Submit the registration in Alibaba Cloud's console. Use another signature until it is complete.", "请在阿里云控制台提交实名报备，完成前先使用其他签名。"]
 next.SignatureUnregistered.console: ["Submit the registration in Alibaba Cloud's console. Until it is complete, use another signature: choose “Replace a signature…” on the Templates page.", "请在阿里云控制台提交实名报备，完成前先使用其他签名：在“模板”页选择“更换签名…”。"]
 next.JournalGap: ["Start the nodes that are down, and search on another node meanwhile. Sending is not affected.", "请启动已停止的节点，期间可在其他节点查询。发送不受影响。"]
-next.JournalGap.new: ["Run smppctl journal to see the period. After a restore, a gap since the backup is expected. Sending is not affected.", "请运行 smppctl journal 查看缺失的时段。从备份恢复后，缺少备份之后的记录属于正常现象。发送不受影响。"]
+next.JournalGap.new: ["Searches show the missing period. After a restore, a gap since the backup is expected. Sending is not affected.", "查询短信时会提示缺失的时段。从备份恢复后，缺少备份之后的记录属于正常现象。发送不受影响。"]
 next.JournalDamaged: ["Check the disk. If no running node has the day, restore it from a backup.", "请检查磁盘。如果运行中的节点都没有当天的记录，请从备份恢复。"]
 next.ErasurePending: ["The node's log names the cause, such as a full disk. The node tries again every minute.", "原因（如磁盘已满）见节点日志。节点每分钟会重试一次。"]
 next.JournalOutgrowsDisk: ["Add disk space, or shorten journal.retention.", "请扩容磁盘，或缩短 journal.retention。"]
