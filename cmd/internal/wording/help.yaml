@@ -26,14 +26,14 @@
   启动演示节点：
     smppbridged dev
 'Commands share these flags, where they apply: --http the node''s admin listener --account, --phone an account''s system_id, and a phone number --since, --before a time such as today, 10:00, 2026-01-05 or 30m, in UTC+8 --unmasked show full phone numbers --json print JSON; exports also have --format csv --dry-run, --yes only show a change, or make it without confirmation --lang en or zh (中文); every command accepts it, and the daily ones respond in Chinese': |-
-  各命令通用的选项（以适用为限）：
+  通用选项（部分命令只支持其中一些）：
     --http              节点的管理端口
     --account, --phone  账号的 system_id、手机号
     --since, --before   时间（UTC+8），例如 today、10:00、2026-01-05 或 30m
     --unmasked          显示完整手机号
     --json              输出 JSON；导出时还可用 --format csv
     --dry-run, --yes    只预览变更；不经确认直接变更
-    --lang              en 或 zh（中文）；帮助和常用命令的输出都有中文
+    --lang              en 或 zh（中文），所有命令都支持；常用命令有中文输出
 'Show the limits, binds and problems of accounts': '查看账号的限额、绑定和问题'
 'List changes, logins and views of unmasked phone numbers': '查看操作记录：变更、登录和查看完整手机号'
 'Back up the state, the journal and the configuration, once or on a schedule': '备份状态、短信记录和配置，可定时执行'
@@ -54,8 +54,8 @@
 'Convert a configuration of Kannel or Jasmin into a policy': '将 Kannel 或 Jasmin 的配置转换为策略'
 'List the incoming messages that belong to no account': '列出无对应账号的上行短信'
 'Set up a node from an AccessKey, without an editor': '用 AccessKey 初始化节点，无需编辑文件'
-'Show the journal''s days, size and gaps, and whether the nodes agree': '查看短信记录的天数、大小、缺失，以及各节点是否一致'
-'Manage an account''s keys for webhooks and the HTTP API, and its CMPP secret': '管理账号的 Webhook 和 HTTP 接口密钥，以及 CMPP 密钥'
+'Show the journal''s days, size and gaps, and whether the nodes agree': '查看短信记录的天数、大小、缺口，以及各节点是否一致'
+'Manage an account''s keys for webhooks and the HTTP API, and its CMPP secret': '管理账号的 Webhook 和 HTTP 接口密钥，以及 CMPP 共享密钥'
 'Log in, and save a token for the other commands': '登录并保存令牌，供其他命令使用'
 'Show one node''s log level, or change it for a limited time': '查看或临时修改某个节点的日志级别'
 'Revoke and delete the token that login saved': '吊销并删除登录时保存的令牌'
@@ -78,7 +78,7 @@
 'List the messages whose API call has an unknown outcome': '列出待核实（API 调用结果不明）的短信'
 'Make a drained node serve clients again': '结束排空，让节点重新为客户端服务'
 'Manage the users of the admin listener': '管理控制台和管理端口的用户'
-'Print the version and the commit it was built from': '显示版本及构建所用的提交'
+'Print the version and the commit it was built from': '显示版本及对应的 Git 提交'
 'Explain the state of a message, and list its steps': '解释某条短信的状态，并列出处理过程'
 'version for smppctl': '显示 smppctl 的版本'
 'Set up:': '安装与配置：'
@@ -235,7 +235,8 @@
   令牌只能用一次，且仅在本命令运行期间有效。
 'A node that runs alone gets a certificate, which all nodes share for ten years, and restarts once. The CA''s key is not kept. A retired disk therefore holds a valid key: wipe it, or replace the CA as "smppctl cluster certs --help" describes.': |-
   单机运行的节点会获得一份证书并重启一次。该证书由所有节点共用，有效期十年。
-  CA 的私钥不会保留。淘汰的磁盘上因此仍有有效的密钥，请擦除磁盘，或更换 CA：
+  CA 的私钥不会保留。淘汰的磁盘上留有该证书的私钥，且仍然有效，
+  因此请擦除磁盘，或更换 CA，方法见：
     smppctl cluster certs --help
 'A new node gets no vote until it can connect to the leader. While this node is the only voter, --advertise corrects its address. The command fails if a new node and another running member cannot reach each other.': |-
   新节点能连上主节点后才有投票权。本节点是唯一的投票节点时，可用 --advertise
@@ -309,7 +310,7 @@
   被移除节点上的绑定立即失效，重启也不会使它恢复为成员。
   重新加入之前，须清空它的 data_dir。
 'Write a backup of the cluster''s state to FILE, which must not exist. The node at --http supplies the state. The file contains message texts and phone numbers, so it gets mode 0600. "smppctl backup" also saves the journal and the configuration.': |-
-  将集群状态备份到 FILE，该文件不能已经存在。状态取自 --http 所指的节点。
+  将集群状态备份到 FILE（须为新文件）。状态取自 --http 所指的节点。
   文件含有短信内容和手机号，因此权限为 0600。如要同时备份短信记录和配置，参见：
     smppctl backup --help
 'To restore a cluster that has lost all its data, run: smppbridged recover --backup FILE': |-
@@ -321,10 +322,11 @@
     待同步日志数  比数据最新的成员落后多少条日志
     时钟偏差      该成员的时钟比本节点快多少
     版本          该成员支持的最高集群版本；cluster.hold_version 可阻止它升高
-    程序版本      smppbridged 的版本和提交；仅在终端上且所有成员都有响应时显示
+    程序版本      smppbridged 的版本和 Git 提交；仅在终端上且成员都有响应时显示
 'The cluster version rises when all members support a higher one. Each recovery raises the epoch and starts a new lineage. Nodes with different lineages belong to different clusters, even if the clusters have the same name.': |-
-  所有成员都支持更高的版本时，集群版本随之升高。每次灾难恢复都会使纪元增加，
-  并开始新的谱系。谱系不同的节点属于不同的集群，即使集群同名。
+  所有成员都支持更高的版本时，集群版本随之升高。每次故障恢复（recover）都会
+  使纪元（epoch）增加，并开始新的谱系（lineage）。
+  谱系不同的节点属于不同的集群，即使集群同名。
 'Warnings go to standard error and change no exit code. They report a two-node cluster, and each member that cannot send, whose settings differ, or that cannot reach another running member.': |-
   警告输出到标准错误，不影响退出码。集群只有两个节点，或者有成员无法发送、
   配置不一致、连不上其他运行中的成员时，都会给出警告。
@@ -346,7 +348,7 @@
     COST           费用，按 --price 计算，未指定时按策略中通道或类别的 cost
     PER_DELIVERED  COST 除以已送达条数
     NOTE           送达率低于另一通道且超出随机波动时，显示“delivers less”
-'price of one segment on a route, as ROUTE=PRICE; can be repeated': '某通道每个拆分条的单价，写作 ROUTE=PRICE；可多次指定'
+'price of one segment on a route, as ROUTE=PRICE; can be repeated': '某通道的单价（按拆分条数计），写作 ROUTE=PRICE；可多次指定'
 'ignore templates that only one route has sent': '忽略只有一个通道发送过的模板'
 
 # completion
@@ -495,10 +497,11 @@
 # import
 'Convert a configuration of Kannel or Jasmin into a policy.': '将 Kannel 或 Jasmin 的配置转换为策略。'
 'Users become accounts, and upstream SMSCs become routes. A report on standard error lists every other setting with its file and line. The command prints no password, overwrites no file, and does not change a running cluster.': |-
-  用户转换为账号，上游 SMSC 转换为通道。其余配置项连同所在的文件和行号，
-  列在标准错误的报告中。本命令不显示密码，不覆盖文件，也不改动运行中的集群。
+  用户转换为账号，上游短信中心转换为通道。其余配置项连同所在的文件和行号，
+  汇总成报告，输出到标准错误。
+  本命令不显示密码，不覆盖文件，也不改动运行中的集群。
 'let Kannel''s HTTP users (sendsms-user) also bind with SMPP': '允许 Kannel 的 HTTP 用户（sendsms-user）也通过 SMPP 绑定'
-'directory for the login files of the upstream SMSCs': '存放上游 SMSC 登录文件的目录'
+'directory for the login files of the upstream SMSCs': '存放上游短信中心登录文件的目录'
 'new file for the policy; default: standard output': '将策略写入该新文件（默认：标准输出）'
 'file with a user name and a password on each line': '密码文件，每行一个用户名及其密码'
 'fail and write nothing if the policy allows more than the old gateway': '如果策略比旧网关更宽松，则报错且不写入任何文件'
@@ -545,10 +548,10 @@
 'ask no questions': '不再询问'
 
 # journal
-'Copy the journal''s changed days to a directory': '将有变动的各天短信记录复制到目录'
+'Copy the journal''s changed days to a directory': '将有变动的短信记录按天复制到目录'
 'print the node''s response as JSON, with each day': '以 JSON 输出节点的响应，包含每一天的数据'
 'Copy the days that changed since the last backup to DIR. The files contain full phone numbers, so they get mode 0600. Keep them on encrypted storage. The command never deletes old days.': |-
-  将上次备份后有变动的各天短信记录复制到 DIR。文件含有完整手机号，
+  将上次备份后有变动的短信记录按天复制到 DIR。文件含有完整手机号，
   因此权限为 0600，请保存在加密的存储上。本命令不会删除旧的记录。
 'To restore, put a copy of DIR at journal/restore in a node''s data directory.': '恢复时，将 DIR 复制为节点数据目录下的 journal/restore。'
 
@@ -567,7 +570,7 @@
 'reason, for the audit log': '原因，写入操作记录'
 
 # key
-'Read the secret of a CMPP account from standard input and store it': '从标准输入读取并保存 CMPP 账号的密钥'
+'Read the secret of a CMPP account from standard input and store it': '从标准输入读取并保存 CMPP 账号的共享密钥'
 'Create a key and print it once': '创建密钥，仅显示一次'
 'Disable all keys of an account immediately': '立即停用账号的全部密钥'
 'Read the shared secret of an account with "protocol: cmpp" from standard input and store it. The secret cannot be shown again. The previous secret stays valid for 24 hours.': |-
@@ -624,7 +627,7 @@
   命令会自动找出号码所在的列，并在标准错误中输出摘要。
   行首或号码之后的 # 表示注释。
 'If a number is damaged, or the column or sheet is ambiguous, the error reports its location and nothing is imported.': |-
-  如果号码已损坏，或无法确定是哪一列、哪个工作表，会报告出错的位置，
+  如果有号码残缺或有误，或无法确定是哪一列、哪个工作表，会报告出错的位置，
   且不导入任何号码。
 'columns with the phone numbers, such as 2 or 2,3; the first column is 1': '号码所在的列，例如 2 或 2,3；列号从 1 开始'
 'print the summary, but change nothing': '只显示摘要，不做改动'
@@ -733,9 +736,9 @@
   将某天的短信条数与各阿里云账号的统计（QuerySendStatistics）对账。
   DAY 是 today、yesterday 或 2026-11-21 这样的日期（UTC+8），默认为昨天。
 'OURS messages that the API accepted, as counted by smppbridge SEGMENTS SMS segments in those messages UNCERTAIN messages with an unknown outcome; THEIRS may include their segments THEIRS Alibaba Cloud''s count of segments; it includes other systems that use the same account DIFFERENCE THEIRS minus SEGMENTS': |2-
-    OURS        网关统计的、API 已接受的短信条数
+    OURS        API 已接受的短信条数，由网关统计
     SEGMENTS    这些短信的拆分条数
-    UNCERTAIN   结果不明的短信条数；THEIRS 可能包含它们的拆分条数
+    UNCERTAIN   待核实的短信条数；THEIRS 可能包含它们的拆分条数
     THEIRS      阿里云统计的拆分条数，包括使用同一云账号的其他系统
     DIFFERENCE  THEIRS 减去 SEGMENTS
 'DELIVERED, FAILED and OPEN show both counts as ours/theirs; theirs may be segments. The counts are split by KIND only if every template has the class otp, notice, promotion or international.': |-
@@ -765,7 +768,7 @@
     状态        正常（closed）：通道正在使用
                 已熔断（open）：通道因出错而停用
                 探测中（half-open）：每次用一条短信探测通道
-                已暂停（管道中为 stopped）：操作员暂停了该通道
+                已暂停（管道中为 stopped）：操作员用 pause 命令暂停了该通道
     开始时间    熔断状态上次变化的时间；暂停的时间和原因见 pauses 命令
     原因        导致熔断的返回码
     允许的 QPS  当前每秒允许的调用数，以及通道的 qps
@@ -773,7 +776,7 @@
 'CLOUD ACCOUNT (in a pipe: ACCOUNT) is your account at the provider. Throttling by the API halves RATE. The rate then recovers automatically. A warning on standard error reports recent errors of a cloud account, such as a low balance. It clears when the route sends again. Another warning gives the cause and fix if the last call failed in transit, for example at DNS, a proxy or a firewall.': |-
   云账号（管道中为 ACCOUNT）是您在服务商处的账号。
   被 API 限流时，允许的 QPS 减半，之后自动恢复。
-  云账号近期的错误（如余额不足）会在标准错误中警告，通道恢复发送后警告消失。
+  云账号近期的错误（如余额不足）会作为警告输出到标准错误，通道恢复发送后消失。
   如果上次调用在传输途中失败（如 DNS、代理或防火墙），还会给出原因和处理办法。
 'For accounts with "quality: prefer", a second table shows each route''s share and its reason.': '对设置了 quality: prefer 的账号，第二张表显示各通道的占比及原因。'
 
@@ -1073,7 +1076,8 @@
 'NEXT_QUERY time of the next query IF_NOT_FOUND action if the queries do not find the message, as set by its class: resend: the message is sent again report: the ESME gets a receipt with the state UNKNOWN BATCH_SIZE number of messages in the same API call': |2-
     下次查询  下一次查询的时间
     查不到时  始终查不到该短信时的处理，由类别决定：
-              重发（resend），或给客户端状态为 UNKNOWN 的回执（report）
+              重发（resend）：再次发送该短信
+              回执 UNKNOWN（report）：客户端收到状态为 UNKNOWN 的回执
     同批条数  同一次 API 调用中的短信条数
 'In a pipe, these columns are named ASKED, THEN and CALL.': '输出到管道时，这三列名为 ASKED、THEN 和 CALL。'
 'maximum number of messages; at most 1000 with --json': '最多输出的条数；加 --json 时不超过 1000'
@@ -1083,7 +1087,7 @@
   管理控制台和管理端口的用户，变更对所有节点生效。
   角色有 view（只读）、operate（操作员）和 admin（管理员）。
   一旦有了用户，请求就需要登录，只有节点本机的 root 例外。
-  用 --account 可让只读用户或操作员只能看到指定的账号及其短信。
+  用 --account 可限定只读用户或操作员只能查看指定的账号及其短信。
 'Add a user, and print a random password or a token': '添加用户，并显示随机密码或令牌'
 'List the users and their roles': '列出用户及其角色'
 'Change your own password, or print a new random password for NAME': '修改本人密码，或为 NAME 生成新的随机密码'
