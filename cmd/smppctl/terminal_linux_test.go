@@ -57,7 +57,7 @@ func TestDailyUse(t *testing.T) {
 	// A narrow terminal.
 	for _, n.columns = range []uint16{100, 80, 50} {
 		out := n.onTerminal("find")
-		wantParts(t, out, "0000000002", "138****0001", "failed")
+		wantParts(t, out, "0000000002", "138****0001", "failed:")
 		wantParts(t, cli.OneLine(out), "the provider rejected the phone number")
 		for _, args := range []string{"find --refused", "routes", "audit", "top --frames 1"} {
 			out += n.onTerminal(args)

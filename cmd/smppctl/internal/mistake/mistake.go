@@ -143,8 +143,7 @@ func (e explanation) unknownFlag(err *pflag.NotExistError) {
 		e.say("flag")
 	}
 	if similar := similarNames(name, names, flagSynonyms); len(similar) > 0 {
-		e.say("suggestion")
-		e.describeFlags(similar)
+		e.suggest(withPrefix("--", similar))
 		return
 	}
 	if e.cmd.HasSubCommands() {
@@ -163,12 +162,12 @@ func (e explanation) describeFlags(names []string) {
 	}
 }
 
-func (e explanation) suggest(commands []string) {
-	if len(commands) > 0 {
+func (e explanation) suggest(lines []string) {
+	if len(lines) > 0 {
 		e.say("suggestion")
 	}
-	for _, command := range commands {
-		e.table.Rowf("  %s", command)
+	for _, line := range lines {
+		e.table.Rowf("  %s", line)
 	}
 }
 
