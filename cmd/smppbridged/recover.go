@@ -301,7 +301,7 @@ func (r *recoverer) prepare(folder string, snapshot io.Reader, begin func(st *st
 	case errors.Is(err, store.ErrNoChecksum) && r.source.dir == "": // The snapshots of a folder always have one.
 		r.log.Warn(r.words.Sprintf("the backup has no checksum, so a changed number or text would not be noticed"), "file", r.backup)
 	case err != nil:
-		return r.source.withAdvice(blameFile(r.backup, err))
+		return r.source.withAdvice(badFile(r.backup, err))
 	}
 	st, err := store.Open(filepath.Join(folder, node.StateName), store.Options{Log: r.log})
 	if err != nil {
@@ -314,13 +314,18 @@ func (r *recoverer) prepare(folder string, snapshot io.Reader, begin func(st *st
 	return errors.Join(err, st.Close(), store.SyncDir(folder))
 }
 
-// blameSnapshot marks the snapshot as damaged after an error of its copy. An error of the system,
-// such as a full disk, says nothing about the backup.
+// blameSnapshot marks the snapshot as damaged after an error of its copy. A test does not blame it
+// for a system error, such as a full disk. A real restore does, because scripts rely on its exit code.
 func (r *recoverer) blameSnapshot(err error) error {
-	if err == nil || errors.As(err, new(syscall.Errno)) {
+	isInconclusiveTest := r.test && errors.As(err, new(syscall.Errno))
+	if err == nil || isInconclusiveTest {
 		return err
 	}
-	return blameFile(r.backup, err)
+	return badFile(r.backup, err)
+}
+
+func badFile(path string, cause error) error {
+	return textfile.Errorf("%w: %s: %w", node.ErrBadData, path, cause)
 }
 
 func exists(path string) bool {

@@ -17,7 +17,6 @@ import (
 	"smppbridge/cluster/raftlog"
 	"smppbridge/cmd/internal/backupdir"
 	"smppbridge/cmd/smppbridged/internal/backupcheck"
-	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/configs"
 	"smppbridge/configs/textfile"
 	"smppbridge/store"
@@ -165,5 +164,5 @@ func blameFile(path string, cause error) error {
 	if errors.Is(cause, fs.ErrNotExist) {
 		cause = textfile.Errorf("the file is missing")
 	}
-	return textfile.Errorf("%w: %s: %w", node.ErrBadData, path, cause)
+	return badFile(path, cause)
 }

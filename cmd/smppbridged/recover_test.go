@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -186,6 +187,17 @@ func TestBackupAndRestore(t *testing.T) {
 		nodetest.Want(t, "the journal's states and segments", s.JournalColumn("state || segments"), "delivered1,delivered1,delivered1,delivered1")
 		nodetest.Want(t, "messages that the recovery has put on hold", s.JournalColumn("steps LIKE '%held%'"), "0,1,0,0")
 	})
+}
+
+func TestExitCodeAfterASystemError(t *testing.T) {
+	for _, cause := range []error{syscall.ENOSPC, syscall.EPERM, syscall.ENOENT} {
+		for isTest, want := range map[bool]int{false: exitData, true: exitFailed} {
+			r := recoverer{test: isTest}
+			if err := r.blameSnapshot(cause); exitCode(err) != want || !errors.Is(err, cause) {
+				t.Errorf("--test=%t: got %q and exit code %d, want %q and %d", isTest, err, exitCode(err), cause, want)
+			}
+		}
+	}
 }
 
 // After a crash during a restore, the node must refuse to start. It must not bootstrap a new
