@@ -74,6 +74,7 @@ func TestRecoverTestsABackup(t *testing.T) {
 			{"config.tar", halve, 65, "config.tar: the archive is truncated"},
 			{"config.tar", nil, 65, "config.tar: the file is missing"},
 			{"config.tar", replace("node_id", "node_xx"), 65, "node_xx"},
+			{"config.tar", replace("sign_name", "sign_xxxx"), 65, "config.tar: policy.yaml"},
 			{"config.tar", replace("file: access_key", "file: absent_key"), 0, `the node needs "absent_key"`},
 		} {
 			dir := copyOf(t, sound)

@@ -46,7 +46,10 @@ func ReadArchive(file string) (Archive, error) {
 	// An archive begins with the configuration file, or with the package's folder.
 	config := entries[0]
 	if config.isDir {
-		name := path.Join(config.name, path.Base(runas.ServiceConfig))
+		for i := range entries { // The full name tells that folder from others, such as /srv/smppbridge.
+			entries[i].name = path.Join("etc", entries[i].name)
+		}
+		name := path.Join(entries[0].name, path.Base(runas.ServiceConfig))
 		i := slices.IndexFunc(entries, func(e entry) bool { return e.name == name })
 		if i < 0 { // The node may use another file of that folder.
 			return Archive{Journal: configs.DefaultNode().Journal, Lacks: []string{runas.ServiceConfig}}, nil
@@ -57,9 +60,17 @@ func ReadArchive(file string) (Archive, error) {
 	if err != nil {
 		return Archive{}, err
 	}
-	isArchived := func(named string) bool {
-		return slices.ContainsFunc(entries, func(e entry) bool { return e.is(named, path.Dir(config.name)) })
+	indexOf := func(named string) int {
+		return slices.IndexFunc(entries, func(e entry) bool { return e.is(named, path.Dir(config.name)) })
 	}
+	// A node keeps running after a bad edit of its policy file, but a restored node does not start.
+	// A policy directory is not checked, because it can only be read from a disk.
+	if i := indexOf(node.Policy.File); i >= 0 && !entries[i].isDir {
+		if _, _, err := nodefiles.CheckPolicy(node, entries[i].name, entries[i].content); err != nil {
+			return Archive{}, err
+		}
+	}
+	isArchived := func(named string) bool { return indexOf(named) >= 0 }
 	return Archive{Journal: node.Journal, Lacks: slices.DeleteFunc(nodefiles.UsedPaths(node), isArchived)}, nil
 }
 

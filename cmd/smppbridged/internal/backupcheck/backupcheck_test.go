@@ -16,7 +16,7 @@ import (
 const configText = `
 callback: {secret_file: $CREDENTIALS_DIRECTORY/secret}
 policy: {file: ./policy.d/}
-notify: {url_file: /srv/robot}
+notify: {url_file: /srv/smppbridge/robot}
 credentials: {default: {source: file, file: /etc/smppbridge/key}, second: {source: file, file: key2}}
 `
 
@@ -44,7 +44,7 @@ func packageArchive(t *testing.T, configName string) (file string, content []byt
 
 func TestFilesThatTheArchiveLacks(t *testing.T) {
 	for configName, want := range map[string][]string{
-		"smppbridged.yaml": {"/srv/robot", "key2"},
+		"smppbridged.yaml": {"/srv/smppbridge/robot", "key2"},
 		"other.yaml":       {"/etc/smppbridge/smppbridged.yaml"},
 	} {
 		file, _ := packageArchive(t, configName)
