@@ -12,6 +12,7 @@ import (
 	"smppbridge/configs"
 	"smppbridge/smpp"
 	"smppbridge/store"
+	"smppbridge/store/errcode"
 )
 
 // receiptForm is an account's receipt format. Some clients read only the text, and others read
@@ -55,10 +56,11 @@ func (f receiptForm) deliverSM(r *store.Receipt) *smpp.DeliverSM {
 		State:      smpp.MessageState(r.Ending),
 		Err:        r.Err,
 	}
+	providerCode := errcode.Unmarked(r.Err, r.Code)
 	if r.Ending == store.EndDelivered {
 		receipt.Dlvrd = 1
 	} else {
-		receipt.Text = codeText(r.Code)
+		receipt.Text = codeText(providerCode)
 	}
 	m := &smpp.DeliverSM{
 		ServiceType:     r.ServiceType,
@@ -78,8 +80,8 @@ func (f receiptForm) deliverSM(r *store.Receipt) *smpp.DeliverSM {
 		if code, ok := networkError(r); ok {
 			m.TLVs = m.TLVs.With(smpp.TagNetworkErrorCode, code)
 		}
-		if f.vendor && r.Code != "" {
-			m.TLVs = m.TLVs.With(tagCode, r.Code)
+		if f.vendor && providerCode != "" {
+			m.TLVs = m.TLVs.With(tagCode, providerCode)
 		}
 		m.TLVs += smpp.TLVs(tracing.Strip(ref.Strip(r.Echo)))
 	}

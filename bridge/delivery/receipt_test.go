@@ -8,6 +8,7 @@ import (
 	"smppbridge/bridge/ref"
 	"smppbridge/smpp"
 	"smppbridge/store"
+	"smppbridge/store/errcode"
 )
 
 // The helper "failed" returns the stored receipt of an undeliverable message.
@@ -106,6 +107,18 @@ func TestReceiptsWithoutANetworkError(t *testing.T) {
 	} {
 		if code, ok := networkError(&r); ok {
 			t.Errorf("%s: network_error_code = %x, want none", name, code)
+		}
+	}
+}
+
+func TestReceiptHidesTheMarkOfAForeignErr(t *testing.T) {
+	for _, code := range []string{"", "ABSENT"} {
+		r := failed()
+		r.Code = errcode.MarkForeign(r.Err, code)
+		m := receiptForm{text: true, tlvs: true, vendor: true}.deliverSM(&r)
+		inTLV, hasTLV := m.TLVs.Get(tagCode)
+		if !strings.HasSuffix(m.ShortMessage, "text:"+code) || inTLV != code || hasTLV != (code != "") {
+			t.Errorf("receipt = %q with the TLVs %q, want the code %q", m.ShortMessage, m.TLVs, code)
 		}
 	}
 }

@@ -10,6 +10,7 @@ import (
 
 	"smppbridge/smpp"
 	"smppbridge/store"
+	"smppbridge/store/errcode"
 )
 
 // Messages finds and cancels accepted messages. Package bridge implements it.
@@ -105,5 +106,5 @@ func FinalState(ending store.Ending, code, receiptErr string) (state, reason str
 	case store.EndDeleted:
 		return StateFailed, "cancelled"
 	}
-	return StateFailed, cmp.Or(code, receiptErr)
+	return StateFailed, cmp.Or(errcode.Unmarked(receiptErr, code), receiptErr)
 }

@@ -2,7 +2,6 @@ package upstream
 
 import (
 	"errors"
-	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -11,7 +10,6 @@ import (
 	"smppbridge/configs"
 	"smppbridge/smpp"
 	"smppbridge/store"
-	"smppbridge/store/errcode"
 )
 
 const receiptText = "id:0A1b sub:001 dlvrd:001 submit date:2601021504 done date:2601021505 stat:%s err:%s text:stat:UNDELIV err:777"
@@ -240,15 +238,4 @@ func TestFloodOfReceipts(t *testing.T) {
 			t.Errorf("responses = %d, want %d; committed receipts = %d, want %d", got, n, taken, n-refused)
 		}
 	})
-}
-
-func TestEachOwnErrIsMarkedAsForeign(t *testing.T) {
-	for _, text := range []string{"", "UNDELIV", "EXPIRED", "MK:0001", "DELIVRD:000", strings.Repeat("x", maxCodeLength)} {
-		for n := 1; n <= 999; n++ {
-			err := fmt.Sprintf("%03d", n)
-			if code := markForeign(text, err); errcode.Cause(err, code) != errcode.Foreign || len(code) > maxCodeLength {
-				t.Errorf("err %s with the text %q has the code %q", err, text, code)
-			}
-		}
-	}
 }

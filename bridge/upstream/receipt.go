@@ -1,7 +1,6 @@
 package upstream
 
 import (
-	"cmp"
 	"encoding/binary"
 	"fmt"
 	"regexp"
@@ -68,7 +67,7 @@ func (r *route) readReceipt(m *smpp.DeliverSM) (report provider.IncomingReport, 
 	case "":
 		report.Err = errcode.Other
 	default:
-		report.Code = markForeign(report.Code, report.Err)
+		report.Code = errcode.MarkForeign(report.Err, report.Code)
 	}
 	return report, true
 }
@@ -98,18 +97,6 @@ func codeText(stat, err string) string {
 		return ""
 	}
 	return printable(stat)
-}
-
-// markForeign returns a code by which errcode.Cause recognises the SMSC's own err. It changes as little
-// as possible, because HTTP clients get the code, or else the err, as the reason of a failure.
-func markForeign(code, err string) string {
-	switch {
-	case code == "":
-		return err
-	case errcode.Cause(err, code) == errcode.Foreign:
-		return code
-	}
-	return cmp.Or(codeText(code, err), err)
 }
 
 // receiptField matches a field of a receipt's text.

@@ -1,6 +1,10 @@
 package errcode
 
-import "testing"
+import (
+	"fmt"
+	"strings"
+	"testing"
+)
 
 func TestCause(t *testing.T) {
 	for _, tt := range []struct{ err, code, want string }{
@@ -13,6 +17,10 @@ func TestCause(t *testing.T) {
 		{"027", "rejected", Foreign},
 		{"027", ":27", Foreign},
 		{"027", "MK:0001", Foreign},
+		{"027", "ABSENT:27", Foreign},
+		{"027", "DELIVRD", Foreign},
+		{"027", "DELIVRD:000", Foreign},
+		{"102", "MK:0001:000", Foreign},
 		{"102", "UNDELIV", Foreign},
 		{"117", "UNDELIV", Foreign},
 		{"120", "UNDELIV:000", Foreign},
@@ -25,11 +33,36 @@ func TestCause(t *testing.T) {
 		{"102", "MK:0001", "102"},
 		{"117", "EXPIRED", "117"},
 		{"119", "MK:0001", "119"},
+		{"119", "119", "119"},
+		{"199", "199", "199"},
 		{"120", "UNDELIV", "120"},
 		{"199", "UNDELIV:000", "199"},
 	} {
 		if got := Cause(tt.err, tt.code); got != tt.want {
 			t.Errorf("Cause(%q, %q) = %q, want %q", tt.err, tt.code, got, tt.want)
+		}
+	}
+}
+
+func TestMarkForeign(t *testing.T) {
+	for _, code := range []string{"", "UNDELIV", "EXPIRED", "ABSENT", "MK:0001", "DELIVRD:000"} {
+		for n := 1; n <= 999; n++ {
+			err := fmt.Sprintf("%03d", n)
+			stored := MarkForeign(err, code)
+			if Cause(err, stored) != Foreign || Unmarked(err, stored) != code {
+				t.Errorf("err %s with the code %q is stored with %q", err, code, stored)
+			}
+		}
+	}
+	if stored := MarkForeign("031", strings.Repeat("x", maxCode)); len(stored) > maxCode {
+		t.Errorf("the code %q is too long to store", stored)
+	}
+}
+
+func TestUnmarkedKeepsACloudProvidersCode(t *testing.T) {
+	for _, code := range []string{None, CarrierCode, Other} {
+		if got := Unmarked(code, code); got != code {
+			t.Errorf("the code %q becomes %q", code, got)
 		}
 	}
 }
