@@ -19,7 +19,6 @@ type terms struct {
 	kinds        map[string]string // the kind of each route
 	numbers      map[string]string // the key "numbers" of each template
 	failsWith000 bool              // the key "outcomes" gives the err 000 to a refusal
-	hasSMSC      bool              // a route has the kind smpp
 }
 
 // Free reports whether a message costs nothing after a report that it was not delivered. Only
@@ -49,15 +48,12 @@ func (p *Prices) FailsWith000(version uint64) bool {
 	return p.anySince(version, func(t terms) bool { return t.failsWith000 })
 }
 
-// MayUseSMSC reports whether a message of a policy version may have taken an SMPP route. That is
-// always so for a deleted version.
-func (p *Prices) MayUseSMSC(version uint64) bool {
-	if p.anySince(version, func(t terms) bool { return t.hasSMSC }) {
-		return true
-	}
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	return version <= p.deleted
+// MayUseSMSC reports whether a route has the kind smpp in a policy version or a later one. It also
+// returns true if only deleted versions had the route.
+func (p *Prices) MayUseSMSC(version uint64, route string) bool {
+	isSMSC := func(t terms) bool { return t.kinds[route] == configs.KindSMPP }
+	isKnown := func(t terms) bool { return t.kinds[route] != "" }
+	return p.anySince(version, isSMSC) || !p.anySince(version, isKnown)
 }
 
 // anySince reports whether a version or a later one meets a condition.
@@ -91,7 +87,6 @@ func (p *Prices) termsOf(version uint64) terms {
 	if doc, err := configs.ParseStoredPolicy(fmt.Sprintf("policy version %d", version), stored.Doc); err == nil {
 		for i := range doc.Routes {
 			t.kinds[doc.Routes[i].Name] = doc.Routes[i].Kind
-			t.hasSMSC = t.hasSMSC || doc.Routes[i].Kind == configs.KindSMPP
 		}
 		for _, o := range doc.Outcomes {
 			t.failsWith000 = t.failsWith000 || o.Err == errcode.None

@@ -131,17 +131,16 @@ func (c *groupCounter) addDay(conn *sqlite3.Conn, d Day) error {
 	versions, errVersions := policyVersions(conn)
 	hides, errHides := c.hidesFailures(conn, versions)
 	hidesUnpriced, errUnpriced := c.hidesUnpriced(conn, versions)
+	fromSMSC, errSMSC := c.smscErrs(conn, versions[0])
 	free, mixed, err := c.freeErrs(conn, versions)
-	if err := cmp.Or(errVersions, errHides, errUnpriced, err); err != nil {
+	if err := cmp.Or(errVersions, errHides, errUnpriced, errSMSC, err); err != nil {
 		return err
 	}
 	if hides || hidesUnpriced {
 		where, err := c.narrow(conn, d, c.messages(d))
 		return cmp.Or(err, c.addMessages(conn, d, where))
 	}
-	if c.hidesForeignErrs(versions) {
-		mixed = allErrsSQL
-	}
+	mixed = strings.Trim(mixed+","+fromSMSC, ",")
 	if c.free = "err IN (" + free + ")"; mixed == "" {
 		return c.addSums(conn, d)
 	}

@@ -2,6 +2,7 @@ package journal
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/ncruces/go-sqlite3"
 
@@ -10,9 +11,6 @@ import (
 
 // This file computes Group.ForeignErrs. Only the table "messages" has the provider's code, which
 // tells an SMSC's err from ours.
-
-// allErrsSQL lists the errs of a day.
-const allErrsSQL = "SELECT err FROM counts WHERE err > '000'"
 
 func defineIsForeign(conn *sqlite3.Conn) error {
 	return conn.CreateFunction("is_foreign", 2, 0, func(ctx sqlite3.Context, arg ...sqlite3.Value) {
@@ -32,9 +30,19 @@ func (c *groupCounter) foreignSQL() string {
 	return "iif(err > '000', is_foreign(err, code), 0)"
 }
 
-// hidesForeignErrs reports whether the failures of a day with these policy versions must be read one
-// by one. A site without an SMPP route keeps the speed of the tables of sums.
-func (c *groupCounter) hidesForeignErrs(versions []uint64) bool {
+// smscErrs returns an SQL list of the errs whose messages must be read one by one, because some took
+// an SMPP route. The other errs keep the speed of the tables of sums.
+func (c *groupCounter) smscErrs(conn *sqlite3.Conn, oldestVersion uint64) (string, error) {
+	if !c.isByErr() {
+		return "", nil
+	}
 	mayUseSMSC := c.journal.cfg.MayUseSMSC
-	return c.isByErr() && (mayUseSMSC == nil || slices.ContainsFunc(versions, mayUseSMSC))
+	var errs []string
+	err := c.keys.and("err > '000' AND route <> ''").each(conn, "DISTINCT err, route FROM counts", "", func(s *sqlite3.Stmt) bool {
+		if mayUseSMSC == nil || mayUseSMSC(oldestVersion, s.ColumnText(1)) {
+			errs = append(errs, sqlite3.Quote(s.ColumnText(0)))
+		}
+		return true
+	})
+	return strings.Join(errs, ","), err
 }

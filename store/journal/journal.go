@@ -35,9 +35,9 @@ type Config struct {
 	// read single messages to tell such failures from cancelled messages. Nil means
 	// that every version may do so.
 	FailsWith000 func(policyVersion uint64) bool
-	// MayUseSMSC reports whether the messages of a policy version may have taken an SMPP route. Counts
-	// by err then read single messages for Group.ForeignErrs. Nil means that those of every version may.
-	MayUseSMSC func(policyVersion uint64) bool
+	// MayUseSMSC reports whether a route may have led to an SMSC, in a policy version or since. Counts
+	// by err then read its failures one by one for Group.ForeignErrs. Nil means that every route may.
+	MayUseSMSC func(policyVersion uint64, route string) bool
 	// Text returns the SMS text to store for a step. If the function is nil, no text is stored.
 	Text func(*store.Step) string
 	// Hidden reports whether searches must omit a message. This applies to messages whose phone

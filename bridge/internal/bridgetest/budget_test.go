@@ -272,6 +272,8 @@ templates:
 		pass(time.Second)
 		prices := billing.NewPrices(r.state.Store)
 		wantValue(t, "a later policy gives the err 000 to a refusal", prices.FailsWith000(china), true)
+		wantValue(t, "a cloud route may be an SMSC", prices.MayUseSMSC(china, "main"), false)
+		wantValue(t, "a forgotten route may be an SMSC", prices.MayUseSMSC(china, "gone"), true)
 		for _, tt := range []struct {
 			version         uint64
 			template, route string
