@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/configs/textfile"
 )
 
@@ -44,7 +45,8 @@ func withUsage(cmd *cobra.Command, err error) error {
 		// cobra.NoArgs calls the argument a command and repeats it. It may be a password.
 		err = textfile.Errorf("%s accepts only flags", cmd.Name())
 	}
-	return textfile.Errorf("%w\nUsage: %s\nSee: %s --help", err, cmd.UseLine(), cmd.CommandPath())
+	usage := strings.Replace(cmd.UseLine(), "[flags]", cli.ScreenLanguage(cmd).Help("[flags]"), 1)
+	return textfile.Errorf("%w\nUsage: %s\nSee: %s --help", err, usage, cmd.CommandPath())
 }
 
 // groupCommands arranges the commands in `smppctl --help` by task.

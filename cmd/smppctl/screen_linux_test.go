@@ -62,6 +62,7 @@ func TestTableFitsTheTerminal(t *testing.T) {
 		"name\tone two three four five six seven":      "name  one two three four five\n      six seven",
 		"名称\t一二三四五六七八九十一二，三":                           "名称  一二三四五六七八九十一\n      二，三",
 		"2026-01-05 10:00:00\tshop\taccount added\tok": "2026-01-05 10:00:00  shop\n    account added  ok",
+		"2026-01-05 10:00:00\tpharmacy\t-":             "2026-01-05 10:00:00  pharmacy",
 		"name\tRun: smppctl top. Then wait a bit.":     "name  Run:\n      smppctl top.\n      Then wait a bit.",
 		"name\thttp://127.0.0.1:9775/manual/zh/":       "name\n    http://127.0.0.1:9775/manual/zh/",
 		"Run smppctl key new a with the old name":      "Run\nsmppctl key new a\nwith the old name",

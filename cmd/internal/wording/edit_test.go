@@ -10,7 +10,7 @@ func TestAdviceInTheConsoleNamesNoCommand(t *testing.T) {
 	t.Parallel()
 	// The console has no page for these commands.
 	onlyInShell := regexp.MustCompile(`smppctl (backup|cluster transfer|doctor|incoming|undrain|user)\b`)
-	advice := regexp.MustCompile(`^(staff|kept\.staff|problem|next|texts|edit\.rule)\.`)
+	advice := regexp.MustCompile(`^(staff|kept\.staff|problem|next|texts|edit\.rule)\.|^successor\.paused`)
 	for code, l := range ForConsole() {
 		for key, text := range l.words {
 			if advice.MatchString(key) && strings.Contains(onlyInShell.ReplaceAllString(text, ""), "smppctl") {

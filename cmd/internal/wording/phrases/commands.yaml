@@ -146,7 +146,9 @@
 # Invalid arguments and flags.
 '%s accepts only flags': '%s 只接受选项'
 '%s accepts only flags; put --phone before a phone number, or --id before an id': '%s 只接受选项；手机号前请加 --phone，编号前请加 --id'
-'unknown flag: --yes; this command always asks, so a script must answer: echo yes | smppctl template file DRAFTS': '本命令没有 --yes 选项，每次都需确认；脚本中请使用：echo yes | smppctl template file DRAFTS'
+'give one or two files or versions': '请指定一个或两个文件或版本号'
+'cannot compare': '无法比较'
+'unknown flag: --%s; this command always asks, so a script must answer: echo yes | smppctl template file DRAFTS': '本命令没有 --%s 选项，每次都需确认；脚本中请使用：echo yes | smppctl template file DRAFTS'
 "%w\nSee: %s --help": "命令有误。%w\n参见：%s --help"
 "%w\nUsage: %s\nSee: %s --help": "参数有误。%w\n用法：%s\n参见：%s --help"
 'not confirmed, so nothing was changed; --yes skips the question': '未确认，未做任何改动；加 --yes 可跳过确认'

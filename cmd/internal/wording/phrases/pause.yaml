@@ -24,5 +24,6 @@
 'nothing was paused: "pause all" cannot refuse submits; run it without --refuse': '未执行暂停：pause all 无法拒绝提交，请去掉 --refuse 后重试'
 'no answer from %s; the other nodes are paused. A node that missed the pause sends while it is the leader: stop it, or repeat this command when it answers': '节点 %s 没有响应，其余节点已暂停。未收到暂停的节点作为主节点时仍会发送：请停止该节点，或等它恢复响应后再次运行此命令'
 'The pause of all sending has ended. Other pauses stay: see "smppctl pauses".': '已解除全部发送的暂停。其他暂停仍然有效，可用 smppctl pauses 查看。'
+"This node had no pause of all sending. For other pauses, see:\n  smppctl pauses": "本节点并未暂停全部发送。查看其他暂停：\n  smppctl pauses"
 'nothing was resumed: --expect needs a prefix': '未执行恢复：--expect 只能用于号段（prefix）'
 'no answer from %s; the other nodes have resumed. A node that is still paused sends nothing while it is the leader, and pauses the nodes that restart: repeat this command when it answers': '节点 %s 没有响应，其余节点已恢复。仍在暂停的节点作为主节点时不会发送，还会使重启的节点跟着暂停：请等它恢复响应后再次运行此命令'

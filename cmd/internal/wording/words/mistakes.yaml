@@ -18,3 +18,9 @@ mistake.commands: ["Available commands:", "可用命令："]
 mistake.flags: ["Available flags:", "可用选项："]
 mistake.usage: ["Usage:\n  {1}", "用法：\n  {1}"]
 mistake.see: ["See:\n  {1}", "参见：\n  {1}"]
+
+# A node's refusal of a mistyped argument, on a terminal.
+mistake.account: ["no such account. See:\n  smppctl accounts", "没有该账号。参见：\n  smppctl accounts"]
+mistake.not_paused: ["{1} is not paused. See:\n  smppctl pauses", "{1} 未暂停。参见：\n  smppctl pauses"]
+mistake.number: ["number {1} of the list is not a mobile number", "第 {1} 个号码不是有效的手机号"]
+mistake.phone: ["enter a full mainland mobile number, or begin with + and a country code", "请输入完整的手机号；境外号码请加上 + 和国家代码"]

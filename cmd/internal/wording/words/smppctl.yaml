@@ -12,6 +12,7 @@ smppctl.sent_ago: ["The call to the provider was {1} ago", "{1}前调用了服�
 smppctl.where_in_gap: ["smppctl where MESSAGE_ID also finds a recent message that the journal lacks, such as one from before an upgrade; the application's log has the id", "smppctl where MESSAGE_ID 也能查到记录中缺少的近期短信（如升级前的短信）；编号可在业务系统的日志中找到"]
 smppctl.one_phone: ["standard input must have exactly one phone number", "标准输入中必须有且只有一个手机号"]
 smppctl.json_asks: ["--json needs --yes or --dry-run", "--json 须与 --yes 或 --dry-run 同时使用"]
+smppctl.policies_differ: ["the policies differ", "两份策略不同"]
 smppctl.masked: ["searching by a masked number; the results can belong to different customers", "按脱敏手机号查询，结果可能属于不同客户"]
 smppctl.newest: ["the list has only the newest {1}; --limit 0 shows all", "仅显示最新的 {1} 条；--limit 0 显示全部"]
 smppctl.last_digits: ["searching by the last four digits; the results can belong to different customers", "按手机号后四位查询，结果可能属于不同客户"]

@@ -13,6 +13,7 @@ successor.instead: ["The policy already has this text. If the new template is it
 successor.reverse: ["To reverse the replacement later, run: smppctl template remove {2} --use {1}", "之后如需换回，请运行：smppctl template remove {2} --use {1}"]
 successor.still_paused: ["Its messages wait until you resume {1}.", "恢复 {1} 之后，等待中的短信才会发出。"]
 successor.paused: ["{1} is paused, and that pause applies to all messages of {2}. To end it, run: smppctl resume template {1}", "{1} 已暂停，该暂停对 {2} 的所有短信生效。要恢复发送，请运行：smppctl resume template {1}"]
+successor.paused.console: ["{1} is paused, and that pause applies to all messages of {2}.", "{1} 已暂停，该暂停对 {2} 的所有短信生效。"]
 successor.button: ["Replace the template", "确认更换"]
 successor.without: ["Remove without a replacement…", "只删除，不更换…"]
 successor.done: ["The template {1} is replaced with {2}", "已将模板 {1} 更换为 {2}"]

@@ -69,5 +69,11 @@ func Execute(root *cobra.Command, args []string, signals <-chan os.Signal) error
 // ExecuteAndTranslate runs a command, and returns a known error in the command's TerminalLanguage.
 func ExecuteAndTranslate(ctx context.Context, root *cobra.Command) error {
 	cmd, err := root.ExecuteContextC(ctx)
-	return TerminalLanguage(cmd).Translate(err)
+	words := TerminalLanguage(cmd)
+	if err != nil && IsTerminal(cmd.ErrOrStderr()) {
+		if sentence := explainRefusal(words, err); sentence != "" {
+			return errors.New(sentence)
+		}
+	}
+	return words.Translate(err)
 }

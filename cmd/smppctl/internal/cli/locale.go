@@ -86,6 +86,7 @@ func ScreenLanguage(cmd *cobra.Command) *wording.Language {
 }
 
 // ScreenErrorf returns an error whose format is translated only on a terminal, as with ScreenLanguage.
+// The format needs an argument such as %s, because a constant text is translated in a pipe too.
 func ScreenErrorf(cmd *cobra.Command, format string, args ...any) error {
 	if !IsTerminal(cmd.OutOrStdout()) {
 		return fmt.Errorf(format, args...)

@@ -97,7 +97,7 @@ func (t *Table) formatRow(row []string, starts []int, limit int) string {
 	used := 0 // the width of the last line
 	for column, cell := range row {
 		isFolded := column > 0 && starts[column] <= starts[column-1]
-		if isFolded && strings.Join(row[column:], "") == "" {
+		if isFolded && strings.Trim(strings.Join(row[column:], ""), "-") == "" { // Empty cells need no line.
 			break
 		}
 		lines := []string{cell}

@@ -1,9 +1,11 @@
 package pausecmd
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"net/url"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -58,6 +60,11 @@ func resumeAll(cmd *cobra.Command, node adminapi.Client) error {
 	if cmd.Flags().Changed("expect") {
 		return errors.New(words.Sprintf("nothing was resumed: --expect needs a prefix"))
 	}
+	result := words.Sprintf(`The pause of all sending has ended. Other pauses stay: see "smppctl pauses".`)
+	if cli.IsTerminal(cmd.OutOrStdout()) && isKnownUnpaused(cmd.Context(), node) {
+		result = words.Sprintf("This node had no pause of all sending. For other pauses, see:\n  smppctl pauses")
+	}
+	// Resume in any case, because another member may have a pause that is not stored.
 	_, err := adminapi.Resume.Call(cmd.Context(), node, adminapi.Empty{}, nil)
 	failed := adminapi.PausedIn(err)
 	if failed.StoreError != "" {
@@ -70,6 +77,14 @@ func resumeAll(cmd *cobra.Command, node adminapi.Client) error {
 	if err != nil {
 		return err
 	}
-	_, err = fmt.Fprintln(cmd.OutOrStdout(), words.Sprintf(`The pause of all sending has ended. Other pauses stay: see "smppctl pauses".`))
+	_, err = fmt.Fprintln(cmd.OutOrStdout(), result)
 	return err
+}
+
+// isKnownUnpaused reports whether the node confirms that it has no pause of all sending.
+func isKnownUnpaused(ctx context.Context, node adminapi.Client) bool {
+	ctx, cancel := context.WithTimeout(ctx, cli.DetailsTimeout)
+	defer cancel()
+	pauses, err := adminapi.ListBrakes.Call(ctx, node, adminapi.Empty{}, nil)
+	return err == nil && !pauses.Paused && !slices.ContainsFunc(pauses.Brakes, adminapi.IsPauseOfAll)
 }

@@ -20,7 +20,7 @@ import (
 )
 
 // ErrCannotCompare makes "policy diff" exit with code 2.
-var ErrCannotCompare = errors.New("cannot compare")
+var ErrCannotCompare = textfile.Errorf("cannot compare")
 
 func newPolicyShow() *cobra.Command {
 	var node adminapi.Client
@@ -95,7 +95,9 @@ func printPolicyHistory(out io.Writer, words *wording.Language, h adminapi.Polic
 
 func newPolicyDiff() *cobra.Command {
 	var node adminapi.Client
-	trouble := func(_ *cobra.Command, err error) error { return fmt.Errorf("%w: %w", ErrCannotCompare, err) }
+	trouble := func(cmd *cobra.Command, err error) error {
+		return cli.ScreenErrorf(cmd, "%w: %w", ErrCannotCompare, err)
+	}
 	cmd := &cobra.Command{
 		Use:   "diff [OLD] NEW",
 		Short: "Compare two policies",
@@ -113,7 +115,7 @@ The exit code is 0 if they are equal, 1 if they differ, and 2 after an error.`,
 				return nil
 			}
 			fmt.Fprint(cmd.OutOrStdout(), diff)
-			return errors.New("the policies differ")
+			return errors.New(cli.ScreenLanguage(cmd).Text("smppctl.policies_differ"))
 		},
 	}
 	cmd.SetFlagErrorFunc(trouble)
@@ -124,7 +126,7 @@ The exit code is 0 if they are equal, 1 if they differ, and 2 after an error.`,
 func comparePolicies(ctx context.Context, node adminapi.Client, args []string) (string, error) {
 	last := len(args) - 1
 	if last != 0 && last != 1 {
-		return "", errors.New("give one or two files or versions")
+		return "", textfile.Errorf("give one or two files or versions")
 	}
 	old, oldErr := comparedDocument(ctx, node, args[:last])
 	next, nextErr := comparedDocument(ctx, node, args[last:])

@@ -67,7 +67,7 @@ To rehearse, start "aliyunsim --approve" and pass --endpoint 127.0.0.1:18080 --p
 	cmd.SetFlagErrorFunc(func(_ *cobra.Command, err error) error {
 		var unknown *pflag.NotExistError
 		if errors.As(err, &unknown) && unknown.GetSpecifiedName() == "yes" {
-			return textfile.Errorf("unknown flag: --yes; this command always asks, so a script must answer: echo yes | smppctl template file DRAFTS")
+			return cli.ScreenErrorf(cmd, "unknown flag: --%s; this command always asks, so a script must answer: echo yes | smppctl template file DRAFTS", unknown.GetSpecifiedName())
 		}
 		return err
 	})
