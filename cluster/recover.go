@@ -10,13 +10,12 @@ import (
 	"github.com/hashicorp/raft"
 
 	"smppbridge/cluster/raftlog"
-	"smppbridge/configs/textfile"
 	"smppbridge/store"
 )
 
 // ErrNothingToRecover means that the node has no data, or that the node can start without a
 // recovery. Recover and PlanRecovery wrap this error.
-var ErrNothingToRecover = textfile.Errorf("nothing to recover")
+var ErrNothingToRecover = phrasef("nothing to recover")
 
 // A RecoverReport says what Recover has found and done.
 type RecoverReport struct {
@@ -107,7 +106,7 @@ func (r *recovery) look() (err error) {
 	s := &r.state
 	r.report.Backup = s.term == 0 && s.last == 0
 	if s.applied == 0 && s.last == 0 {
-		return textfile.Errorf("%w: the state file and the log are both empty", ErrNothingToRecover)
+		return phrasef("%w: the state file and the log are both empty", ErrNothingToRecover)
 	}
 	if !r.report.Backup {
 		if *s, err = checkState(r.wal, r.store.Applied, r.cfg.Log); err != nil {
@@ -159,10 +158,10 @@ func (r *recovery) check() error {
 	}
 	switch {
 	case !member:
-		return textfile.Errorf("the data belong to a cluster with the members %q, and %s is not among them: is node_id right?",
+		return phrasef("the data belong to a cluster with the members %q, and %s is not among them: is node_id right?",
 			r.report.Members, r.cfg.NodeID)
 	case len(r.report.Members) == 1 && !r.cfg.Restored:
-		return textfile.Errorf("%w: the cluster has no other node than %s, in epoch %d: start it, or use --restored if the data are an old copy",
+		return phrasef("%w: the cluster has no other node than %s, in epoch %d: start it, or use --restored if the data are an old copy",
 			ErrNothingToRecover, r.cfg.NodeID, r.store.Epoch())
 	}
 	return nil
@@ -207,7 +206,7 @@ func (r *recovery) replay() error {
 	apply := func() error {
 		_, err := r.store.Apply(batch)
 		if errors.Is(err, store.ErrDiverged) {
-			err = textfile.Errorf("%w; recover another surviving node or a backup; if there is neither, "+
+			err = phrasef("%w; recover another surviving node or a backup; if there is neither, "+
 				"use a copy of this node's state file, without its log, as the backup", err)
 		}
 		batch = batch[:0]
