@@ -100,6 +100,6 @@ func TestBusyHandsetsAndARejectedTemplate(t *testing.T) {
 		e.Receipt(e.MustSubmit("13900000999", "通知你好"))
 		time.Sleep(time.Minute)
 		AwaitProblem(s, "TemplateBlocked", "SMS_2")
-		UserAt(t, s.HTTPAddr.String()).Browse(200, "/").Shows("No approved template matches", "except for 20 with")
+		UserAt(t, s.HTTPAddr.String()).Browse(200, "/").Shows("rejected by the provider", "except for 20 with")
 	})
 }
