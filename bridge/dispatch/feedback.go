@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"smppbridge/bridge/provider"
+	"smppbridge/smpp"
 	"smppbridge/store"
 )
 
@@ -27,6 +28,9 @@ func (s *routeStates) learn(c *call, a *provider.Answer) {
 	}
 	if a.Kind == store.OutcomeRetry && !a.Throttled { // A route that is down must not delay the failover.
 		x.parts.refund(c)
+	}
+	if a.Code == smpp.StatusThrottled.String() {
+		x.parts.limitedAt = now
 	}
 	// Throttling lowers the rate, unless the same message was already throttled on its previous
 	// attempt. Once the route gives up its messages, a low rate would only delay their move.

@@ -18,7 +18,8 @@ const overloadLasts = 20 * time.Second
 
 // A partsLoad is what concatenated messages demand of an SMPP route.
 type partsLoad struct {
-	throttled int // calls in flight of which the SMSC has throttled a later part
+	throttled int       // calls in flight of which the SMSC has throttled a later part
+	limitedAt time.Time // the last ESME_RTHROTTLED for a new message; a full queue has another status
 
 	qps     int       // the route's setting, under which the debt arose
 	debt    float64   // the submit_sm that were planned ahead of the route's rate
@@ -111,7 +112,7 @@ func (s *routeStates) waitsForParts(p *plannedMessage, r *policy.Route) bool {
 	if x.parts.throttled == 0 || p.partsOn(r) <= 1 {
 		return false
 	}
-	throttlesNewMessages := x.rate.halved && s.node.Steady().Sub(x.rate.at) < overloadLasts
+	throttlesNewMessages := s.node.Steady().Sub(x.parts.limitedAt) < overloadLasts
 	isOverloaded := x.parts.throttled > 1 && throttlesNewMessages
 	return isOverloaded || !p.template.ClassRules.Urgent
 }

@@ -80,18 +80,23 @@ func TestLongCodeWaitsOnlyAtAnOverloadedSMSC(t *testing.T) {
 	for _, tt := range []struct {
 		name      string
 		throttled int
+		status    string
 		ago       time.Duration // since the SMSC throttled a new message
 		calls     int
 	}{
-		{"one message", 1, time.Second, 1},
-		{"several messages", 2, time.Second, 0},
-		{"new messages pass again", 2, overloadLasts, 1},
+		{"one message", 1, "ESME_RTHROTTLED", time.Second, 1},
+		{"several messages", 2, "ESME_RTHROTTLED", time.Second, 0},
+		{"full queues", 2, "ESME_RMSGQFUL", time.Second, 1},
+		{"new messages pass again", 2, "ESME_RTHROTTLED", overloadLasts, 1},
 	} {
 		inRigWith(t, tt.name, fmt.Sprintf(partsPolicy, "qps: 20"), func(t *testing.T, r *rig) {
-			(&partsRig{rig: r}).code(2)
-			x := r.stateOf("carrier")
-			x.parts.throttled = tt.throttled
-			x.rate.halve(20, r.node.Steady().Add(-tt.ago))
+			site := &partsRig{rig: r}
+			site.notices(1)
+			r.routes.learn(r.planRound(1).calls[0], &provider.Answer{Kind: store.OutcomeRetry, Throttled: true, Code: tt.status})
+			r.cancel(r.node.Store.LastNumber())
+			pass(tt.ago)
+			site.code(2)
+			r.stateOf("carrier").parts.throttled = tt.throttled
 			if got := len(r.planRound(1).calls); got != tt.calls {
 				t.Errorf("%d calls, want %d", got, tt.calls)
 			}
