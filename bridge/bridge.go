@@ -190,7 +190,7 @@ func New(cfg Config) (*Bridge, error) {
 	}
 	byBizID, _ := cfg.Sender.(provider.BizIDFinder)
 	b.outcomes = outcome.NewOutcomes(outcome.Options{Node: b.state, Policy: b.policy, Sender: b.cfg.Sender, Retention: cfg.Retention,
-		ByBizID: byBizID, QuerierOf: monitor.QuerierOf, AskEarly: cfg.AskEarly, Expire: beforePurge, Registerer: cfg.Registerer})
+		ByBizID: byBizID, QuerierOf: monitor.QuerierOf, AskEarly: cfg.AskEarly, StreamGap: cfg.StreamGap, Expire: beforePurge, Registerer: cfg.Registerer})
 	b.quality = quality.NewController(b.state, b.policy, cfg.Quality)
 	b.dispatcher = dispatch.NewDispatcher(dispatch.Options{Node: b.state, Policy: b.policy, Sender: b.cfg.Sender, Monitor: monitor, Outcomes: b.outcomes,
 		Prefer: (&quality.Chooser{Store: cfg.Store}).Prefer, Carrier: journal.Carrier, StreamGap: cfg.StreamGap, Registerer: cfg.Registerer})

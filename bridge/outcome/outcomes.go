@@ -39,6 +39,8 @@ type Options struct {
 	Registerer prometheus.Registerer // nil = metrics are not registered
 	// AskEarly adds queries within a message's first minute, for routes without pushed reports.
 	AskEarly bool
+	// StreamGap is optional; see cluster.Node.StreamGap.
+	StreamGap func() time.Duration
 }
 
 // Outcomes determines the results of API calls and gives their messages a final state.
@@ -51,6 +53,7 @@ type Outcomes struct {
 	asking  sync.Map // the subjects of the running queryJobs
 	metrics *outcomeMetrics
 
+	streamGap  func() time.Duration // may be nil
 	querierOf  func(route string) provider.Querier
 	attempts   attemptFinder
 	reaper     reaper
@@ -72,6 +75,7 @@ func NewOutcomes(o Options) *Outcomes {
 	return &Outcomes{
 		node: o.Node, policy: o.Policy, sender: o.Sender, byBizID: o.ByBizID, querierOf: o.QuerierOf,
 		queries: newQueries(o.Node.Steady), metrics: newOutcomeMetrics(o.Registerer),
+		streamGap:  o.StreamGap,
 		attempts:   attemptFinder{node: o.Node},
 		reaper:     reaper{node: o.Node, retention: o.Retention, expire: o.Expire},
 		routes:     routeNames{node: o.Node, policy: o.Policy},

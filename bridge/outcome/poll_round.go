@@ -172,6 +172,7 @@ func (p *poller) start(ctx context.Context, l *lane, g *pollGroup) {
 	size := scaled(pollParallel, g.qps())
 	if p.pools[size] == nil {
 		p.pools[size] = newQueryPool(p.outcomes, size*jobsPerPlace, size)
+		p.pools[size].streamGap = p.outcomes.streamGap
 	}
 	pool := p.pools[size]
 	start := func() {

@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"smppbridge/bridge/state"
 	"smppbridge/store"
 )
 
@@ -49,6 +50,8 @@ type queryPool struct {
 	running  sync.WaitGroup
 	// These channels are semaphores.
 	jobs, queries, committing chan struct{}
+	// If streamGap is set, the pool's reports force no write of the state file during a stream of submits.
+	streamGap func() time.Duration
 
 	mu   sync.Mutex
 	next *sharedCommit // guarded by mu
@@ -102,10 +105,13 @@ func (p *queryPool) start(ctx context.Context, job queryJob) {
 		if err != nil && ctx.Err() == nil {
 			p.outcomes.node.Log.WarnContext(ctx, "cannot complete a status query", "err", err)
 		}
+		<-p.jobs
+		if len(f.reports) > 0 && f.showsWithin > 0 { // Until then, a round would query the messages again.
+			state.Sleep(ctx, f.showsWithin)
+		}
 		for _, subject := range job.subjects {
 			asking.Delete(subject)
 		}
-		<-p.jobs
 	})
 }
 
@@ -124,13 +130,14 @@ func (p *queryPool) ask(ctx context.Context, job queryJob, f *findings) error {
 	return err
 }
 
-// commit returns after the commit of f. The jobs that end during a commit share the next one.
+// commit returns after the commit of f, and sets f.showsWithin. The jobs that end during a commit share the next one.
 func (p *queryPool) commit(ctx context.Context, f *findings) error {
 	p.mu.Lock()
 	shared := p.next
 	shared.add(f)
 	gathers := f.resendsBatch && len(shared.found) < cap(p.jobs)
 	p.mu.Unlock()
+	defer func() { f.showsWithin = shared.showsWithin }()
 	if gathers {
 		select {
 		case <-shared.done:
@@ -148,6 +155,9 @@ func (p *queryPool) commit(ctx context.Context, f *findings) error {
 	p.mu.Lock()
 	p.next = newSharedCommit()
 	p.mu.Unlock()
+	if p.streamGap != nil {
+		shared.showsWithin = 2 * p.streamGap()
+	}
 	return p.outcomes.commitFindings(ctx, &shared.findings)
 }
 

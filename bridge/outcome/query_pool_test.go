@@ -91,6 +91,35 @@ func TestLostCodeWaitsForNoList(t *testing.T) {
 	}
 }
 
+func TestPolledReportForcesNoCommitDuringAStream(t *testing.T) {
+	const commitAfter = 400 * time.Millisecond
+	for _, gap := range []time.Duration{0, commitAfter} {
+		inRig(t, gap.String(), func(t *testing.T, r *rig) {
+			call := r.call("api", acceptedAs("7^0"), rigMessage())
+			n := call.Members[0].Number
+			r.cluster.ShowLate(commitAfter)
+			pool := newQueryPool(r.Outcomes, 1, 1)
+			pool.streamGap = func() time.Duration { return gap }
+			pool.start(t.Context(), queryJob{subjects: []any{n}, places: make(chan struct{}, 1), ask: func(_ context.Context, f *findings) error {
+				f.reports = []store.DeliveryReport{{Number: n, Attempt: call.ID, Ending: store.EndDelivered}}
+				return nil
+			}})
+			expect := func(wantShown bool) {
+				t.Helper()
+				synctest.Wait()
+				shown := r.item(n).Status.State == store.StateFinal
+				_, claimed := r.asking.Load(n)
+				if shown != wantShown || claimed == shown {
+					t.Errorf("shown = %t, claimed = %t; want %t and the opposite", shown, claimed, wantShown)
+				}
+			}
+			expect(gap == 0)
+			time.Sleep(2 * commitAfter)
+			expect(true)
+		})
+	}
+}
+
 // network.md tells operators to size a gateway by these numbers.
 func TestMostConcurrentQueries(t *testing.T) {
 	for _, tt := range []struct {

@@ -124,6 +124,10 @@ type findings struct {
 	// the policy under which the messages were accepted.
 	policy *policy.Policy
 
+	// showsWithin is how long the store may take to show the reports. If it is 0, their commit waits
+	// for that, which forces a write of the state file.
+	showsWithin time.Duration
+
 	found      []store.FoundItem
 	reports    []store.DeliveryReport
 	ending     []store.CloseItem
@@ -283,6 +287,8 @@ func (o *Outcomes) commitFindings(ctx context.Context, f *findings) error {
 		if err := o.CommitReports(ctx, &store.Report{Reports: f.reports}); err != nil {
 			return err
 		}
+	}
+	if len(f.reports) > 0 && f.showsWithin == 0 {
 		// Wait until the local store has applied the delivery reports. Otherwise the next pass
 		// would query the same messages again.
 		if err := o.node.CatchUp(ctx); err != nil {
