@@ -12,7 +12,7 @@ var commonRefusals = map[string]*regexp.Regexp{
 	"mistake.account":    regexp.MustCompile(`^the node answers 404 Not Found: no such account()$`),
 	"mistake.not_paused": regexp.MustCompile(`^the node answers 404 Not Found: (.+) is not paused$`),
 	"mistake.number":     regexp.MustCompile(`^the node answers 400 Bad Request: number (\d+) of the list is not a mobile number$`),
-	"mistake.phone":      regexp.MustCompile(`^the node answers 400 Bad Request: invalid query: phone must be a whole ()`),
+	"mistake.phone":      regexp.MustCompile(`^the node answers 400 Bad Request: invalid query: phone must be a whole mainland ()`),
 }
 
 // explainRefusal returns a sentence that replaces a common refusal, or "" for any other error.
