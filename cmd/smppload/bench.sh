@@ -11,7 +11,7 @@
 #   BENCH_PARTS     parts to measure (defaults clients accepts latency http end-to-end sustained search opt-outs
 #                   snapshot away failover); the further part slow-disk needs strace
 #   BENCH_RUNS      runs of each measurement (3)
-#   BENCH_SECONDS   length of an accept run, and of the runs of clients (10) and slow-disk (20)
+#   BENCH_SECONDS   length of an accept run, and of the runs of clients (10) and slow-disk (15)
 #   BENCH_RATE      messages per second for the latency of one node (20000)
 #   BENCH_3RATE     the same for three nodes (10000)
 #   BENCH_HTTP_RATE the same for the HTTP API of one node (10000)

@@ -3,7 +3,7 @@
 
 slow_syncs='10 30' # in milliseconds
 slow_disk_warm_up=12 # Reports arrive after this many seconds, even polled ones. They need syncs too.
-slow_disk_seconds=${BENCH_SECONDS:-20}
+slow_disk_seconds=${BENCH_SECONDS:-15}
 
 # slow_disk BUILD measures each scenario once.
 slow_disk() {
