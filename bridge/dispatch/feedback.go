@@ -29,12 +29,13 @@ func (s *routeStates) learn(c *call, a *provider.Answer) {
 	if a.Kind == store.OutcomeRetry && !a.Throttled { // A route that is down must not delay the failover.
 		x.parts.refund(c)
 	}
-	if a.Code == smpp.StatusThrottled.String() {
+	throttlesNewMessage := a.Throttled && !c.repeats(a)
+	if throttlesNewMessage && a.Code == smpp.StatusThrottled.String() {
 		x.parts.limitedAt = now
 	}
 	// Throttling lowers the rate, unless the same message was already throttled on its previous
 	// attempt. Once the route gives up its messages, a low rate would only delay their move.
-	if a.Throttled && !c.repeats(a) && !x.unaccepted.givesUp(now) {
+	if throttlesNewMessage && !x.unaccepted.givesUp(now) {
 		x.rate.halve(c.route.QPS, now)
 	}
 	switch {
