@@ -23,7 +23,7 @@ err.030: ["The cloud account is frozen or restricted", "云账号被冻结或受
 err.031: ["No approved template matches, or the policy lacks the account or route", "没有匹配的已审核模板，或策略中缺少账号或通道"]
 err.031.console: ["The template is missing or rejected by the provider, or the policy lacks the account or route", "缺少模板、模板被服务商拒绝，或策略中缺少账号或通道"]
 err.031.bridge: ["No approved template matches, or the policy lacks the account or route", "没有匹配的已审核模板，或策略中缺少账号或通道"]
-err.031.provider: ["The provider rejected the template as unknown or not approved", "服务商拒绝了该模板，模板不存在或未通过审核"]
+err.031.provider: ["The provider rejected the template as unknown or not approved", "服务商拒绝了该模板，请确认它存在且已审核通过"]
 err.032: ["The signature is not approved for this message", "签名未通过审核"]
 err.033: ["The provider rejected the phone number as invalid", "服务商认为号码无效"]
 err.034: ["The call had too many phone numbers", "单次调用的号码过多"]
