@@ -9,6 +9,7 @@ import (
 	"smppbridge/bridge/provider"
 	"smppbridge/bridge/statetest"
 	"smppbridge/store"
+	"smppbridge/store/errcode"
 )
 
 // mixedLengths returns n lengths from 1 to 10 parts. About half are single parts.
@@ -81,18 +82,30 @@ func TestLongCodeWaitsOnlyAtAnOverloadedSMSC(t *testing.T) {
 		name      string
 		throttled int
 		status    string
-		ago       time.Duration // since the SMSC throttled a new message
+		ago       time.Duration // since the SMSC throttled a message
+		kind      string        // of that message
 		calls     int
 	}{
-		{"one message", 1, "ESME_RTHROTTLED", time.Second, 1},
-		{"several messages", 2, "ESME_RTHROTTLED", time.Second, 0},
-		{"full queues", 2, "ESME_RMSGQFUL", time.Second, 1},
-		{"new messages pass again", 2, "ESME_RTHROTTLED", overloadLasts, 1},
+		{"one message", 1, "ESME_RTHROTTLED", time.Second, "new", 1},
+		{"several messages", 2, "ESME_RTHROTTLED", time.Second, "new", 0},
+		{"full queues", 2, "ESME_RMSGQFUL", time.Second, "new", 1},
+		{"new messages pass again", 2, "ESME_RTHROTTLED", overloadLasts, "new", 1},
+		{"only a retry", 2, "ESME_RTHROTTLED", time.Second, "retry", 1},
+		{"only a later part", 2, "ESME_RTHROTTLED", time.Second, "later part", 1},
 	} {
 		inRigWith(t, tt.name, fmt.Sprintf(partsPolicy, "qps: 20"), func(t *testing.T, r *rig) {
 			site := &partsRig{rig: r}
 			site.notices(1)
-			r.routes.learn(r.planRound(1).calls[0], &provider.Answer{Kind: store.OutcomeRetry, Throttled: true, Code: tt.status})
+			first := r.planRound(1).calls[0]
+			answer := provider.Answer{Kind: store.OutcomeRetry, Throttled: true, Err: errcode.Throttled, Code: tt.status}
+			switch tt.kind {
+			case "retry":
+				first.members[0].Status.Err = answer.Err
+			case "later part":
+				answer.Kind = store.OutcomeRejected
+				answer.Throttled = false
+			}
+			r.routes.learn(first, &answer)
 			r.cancel(r.node.Store.LastNumber())
 			pass(tt.ago)
 			site.code(2)

@@ -57,3 +57,29 @@ func TestListOnSlowDisks(t *testing.T) {
 		}
 	})
 }
+
+// The list needs about 165 commits, or 300 if polled reports force commits.
+func TestPolledListOnASlowDisk(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		sim, addr := NewSimulator(t, func(c *aliyunsim.Config) {
+			*c = c.Realistic()
+			c.Reports = aliyunsim.DevConfig().Reports
+		})
+		s := NewSystem(t, sim, addr, func(o *node.Options) {
+			o.Policy = VolumeSetup{WithoutSDK: true}.Policy(t, addr)
+			withSlowDisk(o)
+		})
+		s.Start()
+		s.EndWithTest()
+		sim.SetReportURL("")
+		list := s.Bind("app", smpp.Transceiver)
+		first := list.MustSubmit(Phone, ListText(0))
+		for i := range 1000 {
+			list.MustSubmit(fmt.Sprintf("139%08d", i), ListText(i))
+		}
+		if commits := s.Cluster.Figures().Batches; commits > 230 {
+			t.Errorf("the list needed %d commits, want at most 230", commits)
+		}
+		list.Receipt(first)
+	})
+}
