@@ -65,6 +65,9 @@ func TestAccountsAndTemplatesChangeWithoutAFile(t *testing.T) {
 	expect("", "template remove SMS_100000000 --use none", `ERROR .*default_msg_ids.*--use SMS_100000002`)
 	expect("", "template remove SMS_100000000 --use SMS_100000002", `bank: 0.*do not carry over.*\+former_templates.*ERROR Nothing was changed`)
 	expect("", "template remove SMS_100000000 --dry-run --lang zh", `由 SMS_100000002 接替`)
+	n.showsErrors = true
+	question, _ := n.tryOnTerminal("template remove SMS_100000000 --lang en", "n")
+	wantParts(t, question, "Replace the template SMS_100000000 with SMS_100000002?")
 	expect("y\n", "template remove SMS_100000000", `SMS_100000000 is replaced with SMS_100000002`)
 	expect("old-secret\n", "account add 901234 --protocol cmpp --secret --from 127.0.0.1", `^901234 is added, with the secret that you entered.*Src_Id`)
 	expect("", "account add 901235 --protocol cmpp", `^901235: secret \w{12} `)

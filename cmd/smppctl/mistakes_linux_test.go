@@ -14,7 +14,13 @@ func TestErrorsAreRewordedOnlyOnATerminal(t *testing.T) {
 		{"optout add 13800138000 12 --account test", "第 2 个号码", "number 2 of the list"},
 		{"optout list --account tset", "smppctl accounts", "no such account"},
 		{"forget 12", "完整的手机号", "phone must be"},
-		{"resume account test", "account test 未暂停", "is not paused"},
+		{"resume account test", "账号 test 未暂停", "is not paused"},
+		{"resume accounts test", "类型须为 account", "is not paused"},
+		{"find --since 3天", "--since 须为时间", "is neither a time"},
+		{"audit --since 3天", "--since 须为时间", "is neither a time"},
+		{"audit --before 3天", "--before 须为时间", "is neither a time"},
+		{"find --state faild", "cancelled 或 open", "state must be"},
+		{"optout import missing.txt --account test", "missing.txt：文件或目录不存在", "no such file"},
 		{"policy diff", "一个或两个", "cannot compare: give one or two"},
 		{"policy diff 1 2", "两份策略不同", "the policies differ"},
 		{"count x", "count [选项]", "accepts only flags"},
@@ -39,4 +45,19 @@ func TestResumeAllSaysIfNothingWasPaused(t *testing.T) {
 	n.run("pause account test")
 	wantParts(t, n.onTerminal(resume), "no pause of all sending", "smppctl pauses")
 	wantParts(t, n.run(resume), "has ended") // as released
+}
+
+func TestNodeCommandsAreChineseOnlyOnATerminal(t *testing.T) {
+	t.Parallel()
+	n := startDevNode(t)
+	for _, c := range []struct{ args, onTerminal, inPipe string }{
+		{"loglevel warn", "日志级别为 warn，将于", "logs at level warn until"},
+		{"journal", "等待导入", "wait for the import"},
+		{"incoming", "无", "none"},
+		{"drain --force --grace 0", "已排空", "is empty"},
+		{"undrain", "接受连接", "accepts connections"},
+	} {
+		wantParts(t, n.onTerminal("--lang zh "+c.args), c.onTerminal)
+		wantParts(t, n.run("--lang zh "+c.args), c.inPipe)
+	}
 }

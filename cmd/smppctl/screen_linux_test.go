@@ -63,7 +63,9 @@ func TestTableFitsTheTerminal(t *testing.T) {
 		"名称\t一二三四五六七八九十一二，三":                           "名称  一二三四五六七八九十一\n      二，三",
 		"2026-01-05 10:00:00\tshop\taccount added\tok": "2026-01-05 10:00:00  shop\n    account added  ok",
 		"2026-01-05 10:00:00\tpharmacy\t-":             "2026-01-05 10:00:00  pharmacy",
-		"name\tRun: smppctl top. Then wait a bit.":     "name  Run:\n      smppctl top.\n      Then wait a bit.",
+		"name\tRun: smppctl top. Then wait a bit.":     "name  Run:\n      smppctl top\n      Then wait a bit.",
+		"请稍后运行 smppctl top，然后等待。":                      "请稍后运行\nsmppctl top\n然后等待。",
+		"Run smppctl cluster certs --dir .":            "Run\nsmppctl cluster certs --dir .",
 		"name\thttp://127.0.0.1:9775/manual/zh/":       "name\n    http://127.0.0.1:9775/manual/zh/",
 		"Run smppctl key new a with the old name":      "Run\nsmppctl key new a\nwith the old name",
 		"  1. one two three four five six":             "  1. one two three four five\n     six",
@@ -128,6 +130,7 @@ func TestMistakesGetAPointer(t *testing.T) {
 		"login ---hunter2":                 "smppctl login [NAME]",
 		"login admin hunter2":              "smppctl login [NAME]",
 		"account add a --password=hunter2": "  --password  ",
+		"account add a --password hunter2": "  --password  ",
 		"status --yes":                     "--yes",
 		"find --limit hunter2":             "10\n",
 		"find --format hunter2":            "csv",
@@ -150,6 +153,22 @@ func TestMistakesGetAPointer(t *testing.T) {
 				t.Errorf("%s (%s): want %q, got:\n%s", line, lang, want, got)
 			}
 		}
+	}
+}
+
+func TestWrongArgumentCountIsNamed(t *testing.T) {
+	t.Parallel()
+	for line, want := range map[string]string{
+		"resume account":             "an argument is missing\nUsage",
+		"optout add --account a":     "an argument is missing\nUsage",
+		"login admin hunter2":        "too many arguments\nUsage",
+		"template explain two words": "too many arguments\nPut a text",
+	} {
+		root := newRoot()
+		args := strings.Fields(line)
+		var out strings.Builder
+		mistake.Explain(&out, root, args, cli.Execute(root, args, nil))
+		wantParts(t, out.String(), want)
 	}
 }
 

@@ -23,3 +23,9 @@
   Raft 日志（保留 cluster.log_age，默认 24h）和此前的备份中也仍有该号码。
   查看哪些节点暂时无法删除：
     smppctl problems
+
+# incoming.
+"RECEIVED%s\tPHONE\tDEST_CODE\tTEXT": "接收时间%s\t手机号\t扩展码\t内容"
+'(length %d)': '（%d 字）'
+'none': '无'
+'and %d more': '另有 %d 条'

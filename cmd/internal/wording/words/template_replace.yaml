@@ -18,6 +18,7 @@ successor.button: ["Replace the template", "确认更换"]
 successor.without: ["Remove without a replacement…", "只删除，不更换…"]
 successor.done: ["The template {1} is replaced with {2}", "已将模板 {1} 更换为 {2}"]
 successor.replaces: ["Replaces", "接替的旧模板"]
+successor.question: ["Replace the template {1} with {2}?", "将模板 {1} 更换为 {2}？"]
 template.remove.question: ["Remove the template {1}?", "删除模板 {1}？"]
 
 edit.template_stranded: ["Unsent messages need {1}, which is not approved ({2}). To send them, get it approved again. Or get the same text and variable names approved as a new template, and repeat this step. If it has other words, first set them as approved_text of {1} in the policy. Cancel them only if they are no longer needed.", "还有 {2} 条未发出的短信需要 {1}，但该模板未通过审核。要发出这些短信，请将它重新送审；或者用相同的内容和变量名申请新模板，审核通过后再执行本操作；措辞不同时，请先在策略中把 {1} 的 approved_text 设为新内容。确实不再需要时才撤销这些短信。"]

@@ -6,21 +6,29 @@ import (
 	"smppbridge/cmd/internal/wording"
 )
 
-// commonRefusals maps a key of words/mistakes.yaml to a node's refusal of a mistyped argument.
-// The submatch is the argument of the sentence.
+// commonRefusals maps a key of words/mistakes.yaml to the refusal of a mistyped argument.
+// The submatches are the arguments of the sentence.
 var commonRefusals = map[string]*regexp.Regexp{
-	"mistake.account":    regexp.MustCompile(`^the node answers 404 Not Found: no such account()$`),
-	"mistake.not_paused": regexp.MustCompile(`^the node answers 404 Not Found: (.+) is not paused$`),
-	"mistake.number":     regexp.MustCompile(`^the node answers 400 Bad Request: number (\d+) of the list is not a mobile number$`),
-	"mistake.phone":      regexp.MustCompile(`^the node answers 400 Bad Request: invalid query: phone must be a whole mainland ()`),
+	"mistake.account": regexp.MustCompile(`^the node answers 404 Not Found: no such account$`),
+	"mistake.number":  regexp.MustCompile(`^the node answers 400 Bad Request: number (\d+) of the list is not a mobile number$`),
+	"mistake.phone":   regexp.MustCompile(`^the node answers 400 Bad Request: invalid query: phone must be a whole mainland `),
+	"mistake.state":   regexp.MustCompile(`^the node answers 400 Bad Request: invalid query: state must be (.+) or (.+)$`),
+	"mistake.time":    regexp.MustCompile(`\b(since|before):? ".*" is neither a time `),
+	"mistake.file":    regexp.MustCompile(`^open (.+): no such file or directory$`),
 }
 
 // explainRefusal returns a sentence that replaces a common refusal, or "" for any other error.
 func explainRefusal(words *wording.Language, err error) string {
 	for key, pattern := range commonRefusals {
-		if match := pattern.FindStringSubmatch(err.Error()); match != nil {
-			return words.Text(key, match[1])
+		match := pattern.FindStringSubmatch(err.Error())
+		if match == nil {
+			continue
 		}
+		var args []any
+		for _, submatch := range match[1:] {
+			args = append(args, submatch)
+		}
+		return words.Text(key, args...)
 	}
 	return ""
 }

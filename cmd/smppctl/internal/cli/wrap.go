@@ -65,10 +65,22 @@ func (t *Table) wrapLine(text string, room int) (lines []string) {
 			lines = append(lines, strings.TrimRight(line, " "))
 			line = indent
 		}
+		if isSuggested {
+			word = withoutPunctuation(word)
+		}
 		line += word
 		followsCommand = isSuggested
 	}
 	return append(lines, strings.TrimRight(line, " "))
+}
+
+// withoutPunctuation removes the end of the sentence from a command, so that its line can be copied.
+func withoutPunctuation(word string) string {
+	command := unbreakable.FindString(word)
+	if strings.TrimRight(strings.TrimPrefix(word, command), " .,;。，；") != "" {
+		return word
+	}
+	return command
 }
 
 // splitWords splits text wherever a line may end. Each word keeps its trailing spaces.
@@ -136,7 +148,7 @@ func (t *Table) Paragraph(text string) {
 		switch {
 		case fits, finishedLine.MatchString(lines[i]), label.FindString(line) != "":
 			joined += "\n" + line
-		case isWide(last) && isWide(first):
+		case isWide(last) && (isWide(first) || strings.ContainsRune(closing, last)):
 			joined += line
 		default:
 			joined += " " + line

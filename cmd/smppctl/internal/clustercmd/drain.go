@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/wording"
 	"smppbridge/cmd/smppctl/internal/cli"
 )
 
@@ -38,7 +39,7 @@ command is interrupted or times out.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			cli.WarnOfTwoVoters(cmd, len(cli.MemberIDs(cmd.Context(), f.node)))
-			return f.run(cmd.Context(), cmd.OutOrStdout())
+			return f.run(cmd.Context(), cmd.OutOrStdout(), cli.ScreenLanguage(cmd))
 		},
 	}
 	cli.HTTPFlag(cmd, &f.node)
@@ -48,7 +49,7 @@ command is interrupted or times out.`,
 	return cmd
 }
 
-func (f *drainFlags) run(ctx context.Context, out io.Writer) error {
+func (f *drainFlags) run(ctx context.Context, out io.Writer, words *wording.Language) error {
 	d, err := adminapi.StartDrain.Call(ctx, f.node, adminapi.DrainRequest{GraceMS: f.grace.Milliseconds(), Force: f.force}, nil)
 	switch {
 	case adminapi.HasStatus(err, http.StatusNotFound):
@@ -61,31 +62,31 @@ func (f *drainFlags) run(ctx context.Context, out io.Writer) error {
 	timeout := time.After(f.grace + f.within)
 	for last := ""; !d.Empty; {
 		if !d.Draining {
-			return fmt.Errorf("%s was undrained or restarted before it was empty", d.Node)
+			return errors.New(words.Sprintf("%s was undrained or restarted before it was empty", d.Node))
 		}
-		if progress := drainProgress(d); progress != last {
+		if progress := drainProgress(words, d); progress != last {
 			last = progress
-			fmt.Fprintf(out, "%s is draining: %s\n", d.Node, progress)
+			fmt.Fprintln(out, words.Sprintf("%s is draining: %s", d.Node, progress))
 		}
 		select {
 		case <-ctx.Done():
 			return fmt.Errorf("%w; the drain continues until `smppctl undrain`", ctx.Err())
 		case <-timeout:
-			return fmt.Errorf("%s is not empty yet: %s; the drain continues until `smppctl undrain`", d.Node, last)
+			return errors.New(words.Sprintf("%s is not empty yet: %s; the drain continues until `smppctl undrain`", d.Node, last))
 		case <-time.After(drainPollInterval):
 		}
 		if d, err = adminapi.GetDrain.Call(ctx, f.node, adminapi.Empty{}, nil); err != nil {
 			return err
 		}
 	}
-	_, err = fmt.Fprintf(out, "%s is empty. A restart or `smppctl undrain` makes it serve again.\n", d.Node)
+	_, err = fmt.Fprintln(out, words.Sprintf("%s is empty. A restart or `smppctl undrain` makes it serve again.", d.Node))
 	return err
 }
 
-func drainProgress(d adminapi.Drain) string {
-	text := fmt.Sprintf("%d SMPP and %d HTTP connections", d.SMPP, d.HTTP)
+func drainProgress(words *wording.Language, d adminapi.Drain) string {
+	text := words.Sprintf("%d SMPP and %d HTTP connections", d.SMPP, d.HTTP)
 	if d.Leader {
-		text += ", still the leader"
+		text += words.Sprintf(", still the leader")
 	}
 	if d.Problem != "" {
 		text += ": " + d.Problem
@@ -105,7 +106,8 @@ func NewUndrain() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			_, err = fmt.Fprintf(cmd.OutOrStdout(), "%s accepts connections.\n", d.Node)
+			words := cli.ScreenLanguage(cmd)
+			_, err = fmt.Fprintln(cmd.OutOrStdout(), words.Sprintf("%s accepts connections.", d.Node))
 			return err
 		},
 	}

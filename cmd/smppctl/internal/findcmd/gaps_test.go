@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/wording"
 	"smppbridge/store/journal"
 )
 
@@ -20,7 +21,7 @@ func TestShortGapEndsAfterItsStart(t *testing.T) {
 		var cmd cobra.Command
 		cmd.SetErr(&warning)
 		warnOfGaps(&cmd, gaps)
-		for _, got := range []string{warning.String(), gapPeriod(gaps[0]), adminapi.NoMessage(errors.New("not found"), gaps).Error} {
+		for _, got := range []string{warning.String(), gapPeriod(wording.Languages()[wording.English], gaps[0]), adminapi.NoMessage(errors.New("not found"), gaps).Error} {
 			if !strings.Contains(got, ":30:07") || !strings.Contains(got, ":30:08") {
 				t.Errorf("a journal gap of length %v is described as %q, want a period from :30:07 to :30:08", length, got)
 			}

@@ -15,6 +15,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/wording"
 	"smppbridge/cmd/smppctl/internal/cli"
 )
 
@@ -43,7 +44,7 @@ hours. Opt-outs among these messages are already active: see "smppctl optout lis
 			if asJSON {
 				return json.NewEncoder(cmd.OutOrStdout()).Encode(a)
 			}
-			return printIncoming(cmd.OutOrStdout(), &a, full)
+			return printIncoming(cmd.OutOrStdout(), cli.ScreenLanguage(cmd), &a, full)
 		},
 	}
 	cli.HTTPFlag(cmd, &node)
@@ -74,16 +75,16 @@ func fetchIncoming(ctx context.Context, node adminapi.Client, limit int, full bo
 
 // printIncoming prints incoming messages as a table. It escapes control characters, because the
 // texts come from untrusted senders.
-func printIncoming(out io.Writer, a *adminapi.Incoming, full bool) error {
+func printIncoming(out io.Writer, words *wording.Language, a *adminapi.Incoming, full bool) error {
 	if len(a.Messages) == 0 {
-		_, err := fmt.Fprintln(out, "none")
+		_, err := fmt.Fprintln(out, words.Sprintf("none"))
 		return err
 	}
-	table := cli.NewTable(out)
+	table := cli.NewTableIn(out, words)
 	zone, suffix := cli.TableZone(out)
 	table.Rowf("RECEIVED%s\tPHONE\tDEST_CODE\tTEXT", suffix)
 	for _, m := range a.Messages {
-		text := fmt.Sprintf("(length %d)", m.Characters)
+		text := words.Sprintf("(length %d)", m.Characters)
 		if full {
 			text = strconv.Quote(m.Text)
 		}

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/wording"
 	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/store/journal"
 )
@@ -21,7 +22,8 @@ func NewJournal() *cobra.Command {
 		Short: "Show the journal's days, size and gaps, and whether the nodes agree",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return cli.Show(cmd, f, adminapi.GetJournal, printJournal, nil)
+			show := func(out io.Writer, s *journal.Status) error { return printJournal(out, cli.ScreenLanguage(cmd), s) }
+			return cli.Show(cmd, f, adminapi.GetJournal, show, nil)
 		},
 	}
 	cmd.AddCommand(newJournalBackup())
@@ -29,12 +31,14 @@ func NewJournal() *cobra.Command {
 	return cmd
 }
 
-func printJournal(out io.Writer, s *journal.Status) error {
-	table := cli.NewTable(out)
+func printJournal(out io.Writer, words *wording.Language, s *journal.Status) error {
+	table := cli.NewTableIn(out, words)
 	var messages, size int64
 	span := ""
 	for _, d := range s.Days {
-		messages, size, span = messages+d.Messages, size+d.Bytes, fmt.Sprintf(", from %s to %s", s.Days[0].Day, d.Day)
+		messages += d.Messages
+		size += d.Bytes
+		span = words.Sprintf(", from %s to %s", s.Days[0].Day, d.Day)
 		if d.Error != "" {
 			table.Rowf("error\t%s", d.Error)
 		}
@@ -49,7 +53,7 @@ func printJournal(out io.Writer, s *journal.Status) error {
 		table.Rowf("gaps\tnone")
 	}
 	for _, g := range s.Missing {
-		table.Rowf("gap\t%s", gapPeriod(g))
+		table.Rowf("gap\t%s", gapPeriod(words, g))
 	}
 	for _, d := range s.Damaged {
 		table.Rowf("damaged\t%s", d)
@@ -67,10 +71,10 @@ func printJournal(out io.Writer, s *journal.Status) error {
 	return table.Flush()
 }
 
-func gapPeriod(g journal.Gap) string {
+func gapPeriod(words *wording.Language, g journal.Gap) string {
 	g = g.Rounded()
 	zone := time.FixedZone("UTC+8", 8*3600)
-	return fmt.Sprintf("%s to %s (%s)", g.From.In(zone).Format(time.DateTime), g.Until.In(zone).Format(time.DateTime), zone)
+	return words.Sprintf("%s to %s (%s)", g.From.In(zone).Format(time.DateTime), g.Until.In(zone).Format(time.DateTime), zone)
 }
 
 func newJournalBackup() *cobra.Command {
@@ -107,20 +111,20 @@ func BackUpJournal(cmd *cobra.Command, node adminapi.Client, dir string) error {
 		return progress.Of(resp.Body), nil
 	}}
 	err = b.Update(s.Inventory)
+	words := cli.ScreenLanguage(cmd)
 	for _, g := range s.Missing {
-		fmt.Fprintln(cmd.ErrOrStderr(), "smppctl: warning: the node's journal has a gap from", gapPeriod(g))
+		cmd.PrintErrln(words.Sprintf("smppctl: warning: the node's journal has a gap from %s", gapPeriod(words, g)))
 	}
 	warnOfLag(cmd, s.Behind)
 	for _, d := range b.Damaged {
-		fmt.Fprintf(cmd.ErrOrStderr(), "smppctl: warning: the backup's file of %s was damaged, and was copied again\n", d)
+		cmd.PrintErrln(words.Sprintf("smppctl: warning: the backup's file of %s was damaged, and was copied again", d))
 	}
 	if b.Superseded != "" {
-		fmt.Fprintln(cmd.ErrOrStderr(), "smppctl: warning: older files may have messages that the node lacks, and were moved to", b.Superseded)
+		cmd.PrintErrln(words.Sprintf("smppctl: warning: older files may have messages that the node lacks, and were moved to %s", b.Superseded))
 	}
 	if err != nil {
 		return err
 	}
-	words := cli.ScreenLanguage(cmd)
 	_, err = fmt.Fprintln(cmd.OutOrStdout(), words.Sprintf("%s: days copied: %d, unchanged: %d", dir, b.Copied, b.Unchanged))
 	return err
 }

@@ -38,9 +38,10 @@ when the time is over, after "reset", and after a restart.`,
 			if err != nil {
 				return err
 			}
-			line := cmp.Or(a.Node, "the node") + " logs at level " + a.Level
+			words := cli.ScreenLanguage(cmd)
+			line := words.Sprintf("%s logs at level %s", cmp.Or(a.Node, words.Sprintf("the node")), a.Level)
 			if !a.Until.IsZero() {
-				line += fmt.Sprintf(" until %s (UTC+8), then at level %s", cli.TimeCell(a.Until), a.Configured)
+				line += words.Sprintf(" until %s (UTC+8), then at level %s", cli.TimeCell(a.Until), a.Configured)
 			}
 			_, err = fmt.Fprintln(cmd.OutOrStdout(), line)
 			return err

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"io"
 	"regexp"
+	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -21,12 +22,15 @@ import (
 // The submatch lists flags.
 var cobraErrors = map[string]*regexp.Regexp{
 	"command":   regexp.MustCompile(`^unknown command ()`),
-	"arguments": regexp.MustCompile(`^(?:accepts|requires) [\w ]+ arg\(s\)()`),
 	"required":  regexp.MustCompile(`^required flag\(s\) (.+) not set$`),
 	"one_of":    regexp.MustCompile(`^at least one of the flags in the group (.+) is required$`),
 	"together":  regexp.MustCompile(`^if any flags in the group (.+) are set they must all be set`),
 	"exclusive": regexp.MustCompile(`^if any flags in the group .+ none of the others can be; (.+) were all set$`),
 }
+
+// wrongCount matches Cobra's errors about the number of arguments. The submatches are an allowed
+// number and the given one.
+var wrongCount = regexp.MustCompile(`^(?:accepts|requires) .*?(\d+) arg\(s\), (?:only )?received (\d+)$`)
 
 var flagName = regexp.MustCompile(`[\w-]+`)
 
@@ -55,6 +59,9 @@ func Explain(out io.Writer, root *cobra.Command, args []string, err error) bool 
 	default:
 		e.say(kind, "--"+strings.Join(flags, e.words.Text("manual.comma")+"--"))
 		e.describeFlags(flags)
+		if kind == "too_many" {
+			e.explainExtraArguments()
+		}
 		e.suggest(similarGroups(e.cmd, e.args))
 		e.say("usage", strings.Replace(e.cmd.UseLine(), "[flags]", e.words.Help("[flags]"), 1))
 	}
@@ -84,6 +91,14 @@ func classify(err error) (kind string, flags []string) {
 	}
 	for errors.Unwrap(err) != nil {
 		err = errors.Unwrap(err)
+	}
+	if match := wrongCount.FindStringSubmatch(err.Error()); match != nil {
+		allowed, _ := strconv.Atoi(match[1]) // The pattern admits only digits.
+		given, _ := strconv.Atoi(match[2])
+		if given < allowed {
+			return "too_few", nil
+		}
+		return "too_many", nil
 	}
 	for kind, pattern := range cobraErrors {
 		if match := pattern.FindStringSubmatch(err.Error()); match != nil {
@@ -150,6 +165,16 @@ func (e explanation) unknownFlag(err *pflag.NotExistError) {
 		e.list("commands", subcommandNames(e.cmd))
 	}
 	e.list("flags", withPrefix("--", names))
+}
+
+// explainExtraArguments names the usual causes: an unquoted text, and a value after --password.
+func (e explanation) explainExtraArguments() {
+	if strings.Contains(e.cmd.Use, "TEXT") {
+		e.say("quote")
+	}
+	if e.cmd.Flags().Changed("password") {
+		e.describeFlags([]string{"password"})
+	}
 }
 
 func (e explanation) describeFlags(names []string) {

@@ -3,11 +3,13 @@ package pausecmd
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"io"
 	"net/url"
 	"os"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -105,7 +107,7 @@ A stored pause can be lifted only while the cluster has quorum.`,
 			}
 			done, err := adminapi.ReleaseBrake.Call(cmd.Context(), node, adminapi.Empty{}, query, args...)
 			if err != nil {
-				return err
+				return explainResumeError(cmd, args[0], args[1], err)
 			}
 			defer printLimitedPause(cmd, "resume.ended_too", done.LimitedPause) // after the result
 			return printForReader(cmd, result, inPipe)
@@ -114,6 +116,20 @@ A stored pause can be lifted only while the cluster has quorum.`,
 	cmd.Flags().DurationVar(&expect, "expect", 0, "do not check the country for SMS pumping for this time, at most 168h")
 	cli.HTTPFlag(cmd, &node)
 	return cmd
+}
+
+// explainResumeError rewords the node's "is not paused" on a terminal. The node also gives that
+// response for a mistyped kind, while the intended object stays paused.
+func explainResumeError(cmd *cobra.Command, kind, name string, err error) error {
+	foundNoPause := strings.HasSuffix(err.Error(), " is not paused")
+	if !foundNoPause || !cli.IsTerminal(cmd.ErrOrStderr()) {
+		return err
+	}
+	words := cli.TerminalLanguage(cmd)
+	if !slices.Contains(strings.Split(Kinds, "|"), kind) {
+		return errors.New(words.Text("mistake.pause_kind"))
+	}
+	return errors.New(words.Text("mistake.not_paused", words.Label("smppctl.paused.", kind), name))
 }
 
 // printForReader prints a line. An English pipe gets the released wording instead.

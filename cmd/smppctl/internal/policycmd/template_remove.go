@@ -131,7 +131,11 @@ func confirmTemplateRemoval(cmd *cobra.Command, code string, plan adminapi.Polic
 	for _, warning := range plan.Warnings {
 		cmd.PrintErrln(cli.Translate(cmd, "edit.warning", warning))
 	}
-	yes, err := cli.AskYesOrNo(cmd, cli.Translate(cmd, "template.remove.question", code), false)
+	question := cli.Translate(cmd, "template.remove.question", code)
+	if plan.Successor != "" && cli.IsTerminal(cmd.ErrOrStderr()) {
+		question = cli.Translate(cmd, "successor.question", code, plan.Successor)
+	}
+	yes, err := cli.AskYesOrNo(cmd, question, false)
 	if err == nil && !yes {
 		err = errors.New(cli.Translate(cmd, "edit.not_confirmed"))
 	}
