@@ -4,6 +4,7 @@
 # make root-test  runs the Go tests that need root, and fails if one is skipped
 # make released  compares names, data and behaviour with the releases; it needs the git history
 #              SINCE=COMMIT compares the behaviour only with that release and later ones
+#              ONLY="COMMIT..." builds only those releases; include the newest of the last two cluster versions
 # make race    runs the race detector on the packages of a message's way; LONG=1 runs it on everything
 #              EXCEPT=./store leaves out that package
 # make check   runs the linters and "make race"; use it before a commit
@@ -164,8 +165,8 @@ $(AXE):
 	npm install --prefix $(BIN)/axe-$(AXE_VERSION) --no-save --ignore-scripts --no-audit --no-fund axe-core@$(AXE_VERSION)
 
 # RELEASEDFLAGS="-run Behaviour -seed 2" plays only the traffic, and mixes it differently; cmd/MAINTAINING.md has more flags.
-released: history build $(RELEASES:%=$(BIN)/released/%/smppbridged)
-	@out=$$($(GOTEST) -count=1 -v -parallel 6 ./cmd/internal/e2e/releasedtest -bin $(abspath $(BIN)) $(SINCE:%=-old %) $(RELEASEDFLAGS) 2>&1); status=$$?; \
+released: history build $(patsubst %,$(BIN)/released/%/smppbridged,$(or $(ONLY),$(RELEASES)))
+	@out=$$($(GOTEST) -count=1 -v -parallel 6 ./cmd/internal/e2e/releasedtest -bin $(abspath $(BIN)) -only '$(ONLY)' $(SINCE:%=-old %) $(RELEASEDFLAGS) 2>&1); status=$$?; \
 		printf '%s\n' "$$out" | grep -vE '^=== |^ +--- PASS'; exit $$status
 	$(if $(RELEASEDFLAGS),,$(GOTEST) -short $(RELEASED_TESTS))
 

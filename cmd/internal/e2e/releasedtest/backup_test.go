@@ -14,7 +14,7 @@ const firstWithBackupFolder = 12
 
 func TestReleasedBackupPassesTheTest(t *testing.T) {
 	t.Parallel()
-	eachRelease(t, func(t *testing.T, old build) {
+	eachRelease(t, releases(t), func(t *testing.T, old build) {
 		if old.version < firstWithBackupFolder {
 			return
 		}

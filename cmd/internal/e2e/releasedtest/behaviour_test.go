@@ -57,7 +57,7 @@ func TestBehaviour(t *testing.T) {
 			}
 		}
 	})
-	list := newIntendedList(t, releases(t))
+	list := newIntendedList(t, allReleases(t))
 	for i, old := range compared {
 		var played []pair
 		for j, p := range pairs[i] {

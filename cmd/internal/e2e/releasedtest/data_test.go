@@ -26,7 +26,7 @@ const optedOutPhone = "13800138000"
 
 func TestDataOpenWhole(t *testing.T) {
 	t.Parallel()
-	eachRelease(t, func(t *testing.T, old build) {
+	eachRelease(t, releases(t), func(t *testing.T, old build) {
 		for name, signal := range map[string]os.Signal{"after a stop": syscall.SIGTERM, "after kill -9": os.Kill} {
 			t.Run(name, func(t *testing.T) {
 				s := fill(t, old)

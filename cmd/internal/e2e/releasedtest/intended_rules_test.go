@@ -73,7 +73,7 @@ func (l *intendedList) logUnused(t *testing.T) {
 
 // Users read the upgrade notes from the newest section down to that of their release.
 func TestIntendedDifferencesAreInTheUpgradeNotes(t *testing.T) {
-	l := newIntendedList(t, releases(t))
+	l := newIntendedList(t, allReleases(t))
 	pages := workingTree().file(t, "cmd/manual/en/upgrade.md") + workingTree().file(t, "cmd/manual/en/first-release.md")
 	notes := slices.DeleteFunc(strings.Split(pages, "\n## "), func(section string) bool { return !notesHeading.MatchString(section) })
 	for _, d := range intended {

@@ -17,7 +17,7 @@ import (
 func TestCommandsAndFlags(t *testing.T) {
 	t.Parallel()
 	var tree helpTexts
-	eachRelease(t, func(t *testing.T, old build) {
+	eachRelease(t, releases(t), func(t *testing.T, old build) {
 		released := old.cached(t, "commands", func() []byte {
 			var lines []string
 			for _, program := range []string{"smppbridged", "smppctl", "smppload", "aliyunsim", "tencentsim"} {
@@ -120,7 +120,7 @@ func (h *helpTexts) accepts(words []string) bool {
 // The example files of a release show every key, and an unknown key is an error.
 func TestKeys(t *testing.T) {
 	t.Parallel()
-	eachRelease(t, func(t *testing.T, old build) {
+	eachRelease(t, allReleases(t), func(t *testing.T, old build) {
 		if _, err := configs.ParseNode("smppbridged.yaml", []byte(old.file(t, "configs/smppbridged.yaml"))); err != nil {
 			t.Errorf("the configuration of %s is refused: %v", old.commit, err)
 		}
@@ -134,7 +134,7 @@ func TestKeys(t *testing.T) {
 // TestReleasedAdminRequestsWorkWithoutUsers repeats its requests instead.
 func TestRoutesAndFields(t *testing.T) {
 	t.Parallel()
-	eachRelease(t, func(t *testing.T, old build) {
+	eachRelease(t, allReleases(t), func(t *testing.T, old build) {
 		if old.version < firstCompared {
 			return
 		}

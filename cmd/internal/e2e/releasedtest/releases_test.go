@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -15,7 +16,10 @@ import (
 
 const root = "../../../.."
 
-var bin = flag.String("bin", "", "folder with the working tree's programs, and those of each release in released/COMMIT")
+var (
+	bin  = flag.String("bin", "", "folder with the working tree's programs, and those of each release in released/COMMIT")
+	only = flag.String("only", "", "use only the programs of these releases, separated by spaces")
+)
 
 // A build is a release or the working tree.
 type build struct {
@@ -26,8 +30,24 @@ type build struct {
 
 func workingTree() build { return build{version: store.Version, dir: *bin} }
 
-// releases returns the lines of releases.txt, oldest first.
-func releases(t *testing.T) (list []build) {
+// releases returns the releases whose programs are available, oldest first.
+func releases(t *testing.T) []build {
+	t.Helper()
+	list := allReleases(t)
+	chosen := strings.Fields(*only)
+	if len(chosen) == 0 {
+		return list
+	}
+	for _, commit := range chosen {
+		if !slices.ContainsFunc(list, func(b build) bool { return b.commit == commit }) {
+			t.Fatalf("%s is not in releases.txt", commit)
+		}
+	}
+	return slices.DeleteFunc(list, func(b build) bool { return !slices.Contains(chosen, b.commit) })
+}
+
+// allReleases returns the lines of releases.txt.
+func allReleases(t *testing.T) (list []build) {
 	t.Helper()
 	if *bin == "" {
 		t.Skip(`runs with "make released"`)
@@ -47,8 +67,8 @@ func releases(t *testing.T) (list []build) {
 }
 
 // eachRelease runs a parallel subtest for each release.
-func eachRelease(t *testing.T, test func(t *testing.T, old build)) {
-	for _, old := range releases(t) {
+func eachRelease(t *testing.T, list []build, test func(t *testing.T, old build)) {
+	for _, old := range list {
 		t.Run(old.commit, func(t *testing.T) {
 			t.Parallel()
 			test(t, old)
