@@ -162,6 +162,10 @@ func TestWrongArgumentCountIsNamed(t *testing.T) {
 		"resume account":             "an argument is missing\nUsage",
 		"optout add --account a":     "an argument is missing\nUsage",
 		"login admin hunter2":        "too many arguments\nUsage",
+		"template coverage a b":      "too many arguments\nUsage",
+		"send --text two words":      "only flags\nPut a text",
+		"status --text now":          "only flags\nUsage",
+		"init --password hunter2":    "--password read",
 		"template explain two words": "too many arguments\nPut a text",
 	} {
 		root := newRoot()

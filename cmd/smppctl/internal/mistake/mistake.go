@@ -21,11 +21,12 @@ import (
 // cobraErrors maps a key of words/mistakes.yaml to Cobra's text, because its errors have no types.
 // The submatch lists flags.
 var cobraErrors = map[string]*regexp.Regexp{
-	"command":   regexp.MustCompile(`^unknown command ()`),
-	"required":  regexp.MustCompile(`^required flag\(s\) (.+) not set$`),
-	"one_of":    regexp.MustCompile(`^at least one of the flags in the group (.+) is required$`),
-	"together":  regexp.MustCompile(`^if any flags in the group (.+) are set they must all be set`),
-	"exclusive": regexp.MustCompile(`^if any flags in the group .+ none of the others can be; (.+) were all set$`),
+	"command":    regexp.MustCompile(`^unknown command ()`),
+	"only_flags": regexp.MustCompile(`^\S+ accepts only flags()$`),
+	"required":   regexp.MustCompile(`^required flag\(s\) (.+) not set$`),
+	"one_of":     regexp.MustCompile(`^at least one of the flags in the group (.+) is required$`),
+	"together":   regexp.MustCompile(`^if any flags in the group (.+) are set they must all be set`),
+	"exclusive":  regexp.MustCompile(`^if any flags in the group .+ none of the others can be; (.+) were all set$`),
 }
 
 // wrongCount matches Cobra's errors about the number of arguments. The submatches are an allowed
@@ -59,7 +60,7 @@ func Explain(out io.Writer, root *cobra.Command, args []string, err error) bool 
 	default:
 		e.say(kind, "--"+strings.Join(flags, e.words.Text("manual.comma")+"--"))
 		e.describeFlags(flags)
-		if kind == "too_many" {
+		if kind == "too_many" || kind == "only_flags" {
 			e.explainExtraArguments()
 		}
 		e.suggest(similarGroups(e.cmd, e.args))
@@ -169,7 +170,9 @@ func (e explanation) unknownFlag(err *pflag.NotExistError) {
 
 // explainExtraArguments names the usual causes: an unquoted text, and a value after --password.
 func (e explanation) explainExtraArguments() {
-	if strings.Contains(e.cmd.Use, "TEXT") {
+	takesText := strings.HasSuffix(e.cmd.Use, " TEXT")
+	text, _ := e.cmd.Flags().GetString("text") // It is empty if the command has no such flag.
+	if takesText || text != "" {
 		e.say("quote")
 	}
 	if e.cmd.Flags().Changed("password") {

@@ -119,7 +119,7 @@ A stored pause can be lifted only while the cluster has quorum.`,
 }
 
 // explainResumeError rewords the node's "is not paused" on a terminal. The node also gives that
-// response for a mistyped kind, while the intended object stays paused.
+// response for a mistyped kind or prefix, while the intended object stays paused.
 func explainResumeError(cmd *cobra.Command, kind, name string, err error) error {
 	foundNoPause := strings.HasSuffix(err.Error(), " is not paused")
 	if !foundNoPause || !cli.IsTerminal(cmd.ErrOrStderr()) {
@@ -128,6 +128,9 @@ func explainResumeError(cmd *cobra.Command, kind, name string, err error) error 
 	words := cli.TerminalLanguage(cmd)
 	if !slices.Contains(strings.Split(Kinds, "|"), kind) {
 		return errors.New(words.Text("mistake.pause_kind"))
+	}
+	if kind == "prefix" && !strings.Contains(name, ":") {
+		return errors.New(words.Text("mistake.prefix"))
 	}
 	return errors.New(words.Text("mistake.not_paused", words.Label("smppctl.paused.", kind), name))
 }
