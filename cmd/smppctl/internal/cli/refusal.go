@@ -14,10 +14,10 @@ var commonRefusals = map[string]*regexp.Regexp{
 	"mistake.phone":      regexp.MustCompile(`^the node answers 400 Bad Request: invalid query: phone must be a whole mainland `),
 	"mistake.state":      regexp.MustCompile(`^the node answers 400 Bad Request: invalid query: state must be (.+) or (.+)$`),
 	"mistake.time":       regexp.MustCompile(`\b(since|before):? ".*" is neither a time `),
-	"mistake.file":       regexp.MustCompile(`^(?:open configuration: )?open ([^:]+): no such file or directory$`),
+	"mistake.file":       regexp.MustCompile(`^(?:open configuration: )?open ((?:[^:]|:\S)+): no such file or directory$`),
 	"mistake.pause_kind": regexp.MustCompile(`: invalid pause; use account, `),
 	"mistake.prefix":     regexp.MustCompile(`: invalid pause; write the account and the prefix `),
-	"mistake.last_node":  regexp.MustCompile(`^the node answers 409 Conflict: no other node accepts messages; `),
+	"mistake.last_node":  regexp.MustCompile(`^the node answers 409 Conflict: no other node accepts messages(.*); start or undrain `),
 }
 
 // explainRefusal returns a sentence that replaces a common refusal, or "" for any other error.

@@ -15,6 +15,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"smppbridge/bridge"
+	"smppbridge/bridge/policy"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/wording"
 	"smppbridge/cmd/smppctl/internal/cli"
@@ -129,7 +130,8 @@ func explainResumeError(cmd *cobra.Command, kind, name string, err error) error 
 	if !slices.Contains(strings.Split(Kinds, "|"), kind) {
 		return errors.New(words.Text("mistake.pause_kind"))
 	}
-	if kind == "prefix" && !strings.Contains(name, ":") {
+	account, _ := policy.SplitPrefixName(name)
+	if kind == "prefix" && account == "" {
 		return errors.New(words.Text("mistake.prefix"))
 	}
 	return errors.New(words.Text("mistake.not_paused", words.Label("smppctl.paused.", kind), name))
