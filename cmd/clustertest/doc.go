@@ -27,7 +27,7 @@
 //	twice    sent more than once
 //	ghosts   refused, but sent or reported anyway
 //	missing  accepted, but without a receipt
-//	again    a second receipt, after a fault of the first receipt's session or node
+//	again    a second receipt, after a fault of the session or node that sent the first
 //	extra    a second receipt without such a fault
 //	early    a receipt before its submit_sm_resp
 //	late     like "early", but a fault delayed the submit_sm_resp

@@ -41,6 +41,7 @@ func partition(d time.Duration, c cut) func(context.Context, *round, *node) erro
 // shorter than the policy's resend_after. Otherwise another node could resend the same SMS.
 func unplugged(ctx context.Context, r *round, n *node) error {
 	r.beginFault(n)
+	r.disturbances[len(r.disturbances)-1].unplugged = true
 	set := func(down bool) {
 		cut{out: down, in: down}.apply(r, n)
 		atEdge(r, n, condition{down: down})

@@ -27,8 +27,9 @@ const (
 
 // A disturbance is the period in which an injected fault may affect a node's sessions.
 type disturbance struct {
-	node     int
-	from, to time.Time // the end time is zero while the fault lasts
+	node      int
+	from, to  time.Time // the end time is zero while the fault lasts
+	unplugged bool      // the node cannot reach its ESMEs either
 }
 
 // A tally counts messages, receipts and errors in one or more test rounds. The package comment
@@ -220,7 +221,7 @@ func (t *tally) receipts(p *part, disturbances []disturbance) {
 		if i == 0 {
 			continue
 		}
-		if excused(p.receipts[:i], disturbances) {
+		if excused(p.receipts[:i], disturbances) || p.overtaken(r, disturbances) {
 			t.extraAllowed++
 			continue
 		}
@@ -246,6 +247,17 @@ func excused(before []receipt, disturbances []disturbance) bool {
 			return true
 		}
 		return disturbed(disturbances, r.session.node, r.at, r.at.Add(ackLossPeriod))
+	})
+}
+
+// overtaken reports whether r may have been sent before the copy that arrived first. An
+// unplugged node's receipts wait for a TCP retransmission, while other nodes redeliver them.
+func (p *part) overtaken(r receipt, disturbances []disturbance) bool {
+	return slices.ContainsFunc(disturbances, func(d disturbance) bool {
+		wasUnplugged := d.unplugged && d.node == r.session.node
+		wasOutstanding := p.sent.Before(d.from) && p.receipts[0].at.After(d.from)
+		arrivedDuringFault := d.to.IsZero() || r.at.Before(d.to)
+		return wasUnplugged && wasOutstanding && arrivedDuringFault
 	})
 }
 

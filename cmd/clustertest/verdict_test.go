@@ -173,6 +173,36 @@ var verdicts = []struct {
 		s.disturbances = []disturbance{{node: 0, from: s.at(600)}}
 		s.receipt(s.good(s.session(0, 0)), s.session(1, 0), 2000, smpp.StateDelivered)
 	}, func(t *tally) int { return t.extraAllowed }, false},
+	{"second receipt from an unplugged node", func(s *story) {
+		s.disturbances = []disturbance{{node: 1, from: s.at(100), unplugged: true}}
+		m := s.good(s.session(0, 0))
+		s.receipt(m, s.session(1, 0), 700, smpp.StateDelivered)
+	}, func(t *tally) int { return t.extraAllowed }, false},
+	{"second receipt from a partitioned node", func(s *story) {
+		s.disturbances = []disturbance{{node: 1, from: s.at(100)}}
+		m := s.good(s.session(0, 0))
+		s.receipt(m, s.session(1, 0), 700, smpp.StateDelivered)
+	}, func(t *tally) int { return t.extra }, true},
+	{"second receipt, a third node was unplugged", func(s *story) {
+		s.disturbances = []disturbance{{node: 2, from: s.at(100), unplugged: true}}
+		m := s.good(s.session(0, 0))
+		s.receipt(m, s.session(1, 0), 700, smpp.StateDelivered)
+	}, func(t *tally) int { return t.extra }, true},
+	{"second receipt from a node that had recovered", func(s *story) {
+		s.disturbances = []disturbance{{node: 1, from: s.at(1), to: s.at(5), unplugged: true}}
+		m := s.good(s.session(0, 0))
+		s.receipt(m, s.session(1, 0), 700, smpp.StateDelivered)
+	}, func(t *tally) int { return t.extra }, true},
+	{"second receipt from a node unplugged after the first", func(s *story) {
+		s.disturbances = []disturbance{{node: 1, from: s.at(650), unplugged: true}}
+		m := s.good(s.session(0, 0))
+		s.receipt(m, s.session(1, 0), 700, smpp.StateDelivered)
+	}, func(t *tally) int { return t.extra }, true},
+	{"second receipt from a node unplugged before the submit", func(s *story) {
+		s.disturbances = []disturbance{{node: 1, from: s.at(-100), unplugged: true}}
+		m := s.good(s.session(0, 0))
+		s.receipt(m, s.session(1, 0), 700, smpp.StateDelivered)
+	}, func(t *tally) int { return t.extra }, true},
 	{"receipt with an unknown id", func(s *story) {
 		s.good(s.session(0, 0))
 		s.book.received(receipt{id: "unheard of", phone: "13900000000", session: s.session(0, 0)})
