@@ -77,6 +77,13 @@ func (s *story) receipt(m *message, on *session, at int, state smpp.MessageState
 	}
 }
 
+// secondReceiptWith delivers a message on node 0, and repeats its receipt on node 1 at 700 ms.
+func (s *story) secondReceiptWith(fault disturbance) {
+	s.disturbances = []disturbance{fault}
+	m := s.good(s.session(0, 0))
+	s.receipt(m, s.session(1, 0), 700, smpp.StateDelivered)
+}
+
 func (s *story) execute(m *message) { s.end(m, "DELIVERED") }
 
 // The helper "end" records that the SMS API sent m and reported the delivery result errCode.
@@ -174,34 +181,22 @@ var verdicts = []struct {
 		s.receipt(s.good(s.session(0, 0)), s.session(1, 0), 2000, smpp.StateDelivered)
 	}, func(t *tally) int { return t.extraAllowed }, false},
 	{"second receipt from an unplugged node", func(s *story) {
-		s.disturbances = []disturbance{{node: 1, from: s.at(100), unplugged: true}}
-		m := s.good(s.session(0, 0))
-		s.receipt(m, s.session(1, 0), 700, smpp.StateDelivered)
+		s.secondReceiptWith(disturbance{node: 1, from: s.at(100), unplugged: true})
 	}, func(t *tally) int { return t.extraAllowed }, false},
 	{"second receipt from a partitioned node", func(s *story) {
-		s.disturbances = []disturbance{{node: 1, from: s.at(100)}}
-		m := s.good(s.session(0, 0))
-		s.receipt(m, s.session(1, 0), 700, smpp.StateDelivered)
+		s.secondReceiptWith(disturbance{node: 1, from: s.at(100)})
 	}, func(t *tally) int { return t.extra }, true},
 	{"second receipt, a third node was unplugged", func(s *story) {
-		s.disturbances = []disturbance{{node: 2, from: s.at(100), unplugged: true}}
-		m := s.good(s.session(0, 0))
-		s.receipt(m, s.session(1, 0), 700, smpp.StateDelivered)
+		s.secondReceiptWith(disturbance{node: 2, from: s.at(100), unplugged: true})
 	}, func(t *tally) int { return t.extra }, true},
 	{"second receipt from a node that had recovered", func(s *story) {
-		s.disturbances = []disturbance{{node: 1, from: s.at(1), to: s.at(5), unplugged: true}}
-		m := s.good(s.session(0, 0))
-		s.receipt(m, s.session(1, 0), 700, smpp.StateDelivered)
+		s.secondReceiptWith(disturbance{node: 1, from: s.at(1), to: s.at(5), unplugged: true})
 	}, func(t *tally) int { return t.extra }, true},
 	{"second receipt from a node unplugged after the first", func(s *story) {
-		s.disturbances = []disturbance{{node: 1, from: s.at(650), unplugged: true}}
-		m := s.good(s.session(0, 0))
-		s.receipt(m, s.session(1, 0), 700, smpp.StateDelivered)
+		s.secondReceiptWith(disturbance{node: 1, from: s.at(650), unplugged: true})
 	}, func(t *tally) int { return t.extra }, true},
 	{"second receipt from a node unplugged before the submit", func(s *story) {
-		s.disturbances = []disturbance{{node: 1, from: s.at(-100), unplugged: true}}
-		m := s.good(s.session(0, 0))
-		s.receipt(m, s.session(1, 0), 700, smpp.StateDelivered)
+		s.secondReceiptWith(disturbance{node: 1, from: s.at(-100), unplugged: true})
 	}, func(t *tally) int { return t.extra }, true},
 	{"receipt with an unknown id", func(s *story) {
 		s.good(s.session(0, 0))
