@@ -97,8 +97,13 @@ func (d folder) prune(now time.Time, limit int) error {
 	slices.SortFunc(traces, func(a, b fs.FileInfo) int { return b.ModTime().Compare(a.ModTime()) })
 	var errs []error
 	for i, info := range traces {
-		if i >= limit || now.Sub(info.ModTime()) > maxAge {
-			errs = append(errs, os.Remove(filepath.Join(d.dir, info.Name())))
+		isKept := i < limit && now.Sub(info.ModTime()) <= maxAge
+		if isKept {
+			continue
+		}
+		err := os.Remove(filepath.Join(d.dir, info.Name()))
+		if !errors.Is(err, fs.ErrNotExist) { // Run and Start can prune concurrently.
+			errs = append(errs, err)
 		}
 	}
 	return errors.Join(errs...)

@@ -199,3 +199,20 @@ func TestNoFileNoTrace(t *testing.T) {
 		t.Error("Start set the server's tracer although it could not create the file")
 	}
 }
+
+// The hourly sweep can remove the same files as Start.
+func TestStartDuringASweep(t *testing.T) {
+	s := startSystem(t)
+	for range 10 {
+		for i := range 100 {
+			s.touch(fmt.Sprintf("trace-old-%d.pcap", i), time.Now().Add(-2*maxAge))
+		}
+		swept := make(chan error, 1)
+		go func() { swept <- s.folder.prune(time.Now(), maxFiles) }()
+		s.start(Filter{SystemID: "bank"}, Options{})
+		s.Stop()
+		if err := <-swept; err != nil {
+			t.Fatalf("sweep: %v", err)
+		}
+	}
+}
