@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"smppbridge/bridge/provider"
-	"smppbridge/smpp"
 	"smppbridge/store"
 )
 
@@ -29,12 +28,12 @@ func (s *routeStates) learn(c *call, a *provider.Answer) {
 	if a.Kind == store.OutcomeRetry && !a.Throttled { // A route that is down must not delay the failover.
 		x.parts.refund(c)
 	}
-	throttlesNewMessage := a.Throttled && !c.repeats(a)
-	if throttlesNewMessage && a.Code == smpp.StatusThrottled.String() {
-		x.parts.limitedAt = now
+	if p := &c.members[0]; a.Throttled && p.template.ClassRules.Urgent {
+		x.parts.overload.noteThrottled(p.phone(), now)
 	}
 	// Throttling lowers the rate, unless the same message was already throttled on its previous
 	// attempt. Once the route gives up its messages, a low rate would only delay their move.
+	throttlesNewMessage := a.Throttled && !c.repeats(a)
 	if throttlesNewMessage && !x.unaccepted.givesUp(now) {
 		x.rate.halve(c.route.QPS, now)
 	}

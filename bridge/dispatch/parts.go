@@ -16,10 +16,28 @@ import (
 // overloadLasts outlasts the repeats of a message's parts, with the default timeout.
 const overloadLasts = 20 * time.Second
 
+// An overload detects that an SMSC throttles urgent messages to different recipients. The status is
+// no evidence, because SMSCs use the same ones for their rate limit and for a recipient's full queue.
+type overload struct {
+	phone   string    // the recipient of the last throttled urgent message
+	at      time.Time // when that message was throttled
+	otherAt time.Time // when one to another recipient was last throttled
+}
+
+func (o *overload) noteThrottled(phone string, now time.Time) {
+	if phone != o.phone {
+		o.phone = phone
+		o.otherAt = o.at
+	}
+	o.at = now
+}
+
+func (o *overload) isActive(now time.Time) bool { return now.Sub(o.otherAt) < overloadLasts }
+
 // A partsLoad is what concatenated messages demand of an SMPP route.
 type partsLoad struct {
-	throttled int       // calls in flight of which the SMSC has throttled a later part
-	limitedAt time.Time // the last ESME_RTHROTTLED for a new message; a full queue has another status
+	throttled int // calls in flight of which the SMSC has throttled a later part
+	overload  overload
 
 	qps     int       // the route's setting, under which the debt arose
 	debt    float64   // the submit_sm that were planned ahead of the route's rate
@@ -106,13 +124,11 @@ func (p *plannedMessage) partsOn(r *policy.Route) int {
 // messages there have ended. The caller must hold s.mu.
 //
 // The cause may be only their recipients' full queues, so an urgent class waits only if the SMSC is
-// overloaded: it throttles the later parts of several messages, and new messages too.
+// overloaded.
 func (s *routeStates) waitsForParts(p *plannedMessage, r *policy.Route) bool {
 	x := s.get(r)
 	if x.parts.throttled == 0 || p.partsOn(r) <= 1 {
 		return false
 	}
-	throttlesNewMessages := s.node.Steady().Sub(x.parts.limitedAt) < overloadLasts
-	isOverloaded := x.parts.throttled > 1 && throttlesNewMessages
-	return isOverloaded || !p.template.ClassRules.Urgent
+	return !p.template.ClassRules.Urgent || x.parts.overload.isActive(s.node.Steady())
 }

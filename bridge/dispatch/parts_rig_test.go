@@ -90,8 +90,15 @@ func (h *handset) hasDuplicate() bool {
 type limitedSMSC struct {
 	mu       sync.Mutex
 	allows   limiter             // guarded by mu
+	status   smpp.Status         // for a submit_sm that is not allowed, guarded by mu
 	handsets map[string]*handset // guarded by mu
 	conn     net.Conn            // the latest connection, guarded by mu
+}
+
+func (s *limitedSMSC) throttleWith(status smpp.Status) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.status = status
 }
 
 func (s *limitedSMSC) dial(context.Context, string, string) (net.Conn, error) {
@@ -126,7 +133,7 @@ func (s *limitedSMSC) submit(m *smpp.SubmitSM) (smpp.Status, smpp.PDU) {
 	place, _, _, _ := m.Segment()
 	phone, part := strings.TrimPrefix(m.DestinationAddr, "86"), max(1, int(place.Seq))
 	if !s.allows(phone, part) {
-		return smpp.StatusThrottled, &smpp.SubmitSMResp{}
+		return s.status, &smpp.SubmitSMResp{}
 	}
 	if s.handsets[phone] == nil {
 		s.handsets[phone] = &handset{total: max(1, int(place.Total)), first: time.Now()}
@@ -151,7 +158,7 @@ func inPartsRig(t *testing.T, name, settings string, allows limiter, f func(*tes
 	t.Run(name, func(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			r := &partsRig{rig: newRig(t, fmt.Sprintf(partsPolicy, settings))}
-			r.smsc = &limitedSMSC{allows: allows, handsets: make(map[string]*handset)}
+			r.smsc = &limitedSMSC{allows: allows, status: smpp.StatusThrottled, handsets: make(map[string]*handset)}
 			r.cluster.Decide(func(store.Command) statetest.Fate {
 				time.Sleep(commitTime)
 				return statetest.Applied

@@ -8,6 +8,7 @@ import (
 
 	"smppbridge/bridge/provider"
 	"smppbridge/bridge/statetest"
+	"smppbridge/smpp"
 	"smppbridge/store"
 	"smppbridge/store/errcode"
 )
@@ -77,37 +78,57 @@ func TestBurstOfLongCodesLeavesNoFragment(t *testing.T) {
 	})
 }
 
+// New codes could take the SMSC's whole rate, because a throttled part is repeated only once a second.
+func TestSteadyLongCodesLeaveNoFragment(t *testing.T) {
+	for _, status := range []smpp.Status{smpp.StatusThrottled, smpp.StatusMsgQFul} {
+		inPartsRig(t, status.String(), "qps: 1000", perSecond(4), func(t *testing.T, r *partsRig) {
+			r.smsc.throttleWith(status)
+			pass(400 * time.Millisecond) // The repeats then come after the first codes of each second.
+			r.notices(10)
+			for range 60 {
+				r.code(2)
+				pass(200 * time.Millisecond)
+			}
+			r.wantAllWhole()
+		})
+	}
+}
+
 func TestLongCodeWaitsOnlyAtAnOverloadedSMSC(t *testing.T) {
 	for _, tt := range []struct {
 		name      string
-		throttled int
-		status    string
-		ago       time.Duration // since the SMSC throttled a message
-		kind      string        // of that message
+		kind      string        // of the earlier messages
+		phones    []int         // their recipients
+		pause     time.Duration // after each of them
+		throttled int           // calls in flight with a throttled later part
 		calls     int
 	}{
-		{"one message", 1, "ESME_RTHROTTLED", time.Second, "new", 1},
-		{"several messages", 2, "ESME_RTHROTTLED", time.Second, "new", 0},
-		{"full queues", 2, "ESME_RMSGQFUL", time.Second, "new", 1},
-		{"new messages pass again", 2, "ESME_RTHROTTLED", overloadLasts, "new", 1},
-		{"only a retry", 2, "ESME_RTHROTTLED", time.Second, "retry", 1},
-		{"only a later part", 2, "ESME_RTHROTTLED", time.Second, "later part", 1},
+		{"two recipients", "code", []int{1, 2}, time.Second, 1, 0},
+		{"the second recipient again", "code", []int{1, 2, 2}, time.Second, 1, 0},
+		{"retries", "retried code", []int{1, 2}, time.Second, 1, 0},
+		{"one recipient", "code", []int{1, 1}, time.Second, 2, 1},
+		{"only one recently", "code", []int{1, 2}, overloadLasts / 2, 1, 1},
+		{"notifications", "notice", []int{1, 2}, time.Second, 2, 1},
+		{"not throttled", "accepted code", []int{1, 2}, time.Second, 1, 1},
+		{"no part waits", "code", []int{1, 2}, time.Second, 0, 1},
 	} {
 		inRigWith(t, tt.name, fmt.Sprintf(partsPolicy, "qps: 20"), func(t *testing.T, r *rig) {
 			site := &partsRig{rig: r}
-			site.notices(1)
-			first := r.planRound(1).calls[0]
-			answer := provider.Answer{Kind: store.OutcomeRetry, Throttled: true, Err: errcode.Throttled, Code: tt.status}
-			switch tt.kind {
-			case "retry":
-				first.members[0].Status.Err = answer.Err
-			case "later part":
-				answer.Kind = store.OutcomeRejected
-				answer.Throttled = false
+			for _, phone := range tt.phones {
+				site.submit(tt.kind != "notice", 1)
+				earlier := r.planRound(1).calls[0]
+				earlier.members[0].Message.Phone = fmt.Sprint("1380000000", phone)
+				answer := provider.Answer{Kind: store.OutcomeRetry, Throttled: true, Err: errcode.Throttled}
+				switch tt.kind {
+				case "retried code":
+					earlier.members[0].Status.Err = answer.Err
+				case "accepted code":
+					answer = provider.Answer{Kind: store.OutcomeAccepted}
+				}
+				r.routes.learn(earlier, &answer)
+				r.cancel(r.node.Store.LastNumber())
+				pass(tt.pause)
 			}
-			r.routes.learn(first, &answer)
-			r.cancel(r.node.Store.LastNumber())
-			pass(tt.ago)
 			site.code(2)
 			r.stateOf("carrier").parts.throttled = tt.throttled
 			if got := len(r.planRound(1).calls); got != tt.calls {
