@@ -28,8 +28,8 @@ func (s *routeStates) learn(c *call, a *provider.Answer) {
 	if a.Kind == store.OutcomeRetry && !a.Throttled { // A route that is down must not delay the failover.
 		x.parts.refund(c)
 	}
-	if p := &c.members[0]; a.Throttled && p.template.ClassRules.Urgent {
-		x.parts.overload.noteThrottled(p.phone(), now)
+	if a.Throttled {
+		x.parts.overload.noteThrottled(&c.members[0], now)
 	}
 	// Throttling lowers the rate, unless the same message was already throttled on its previous
 	// attempt. Once the route gives up its messages, a low rate would only delay their move.

@@ -16,16 +16,20 @@ import (
 // overloadLasts outlasts the repeats of a message's parts, with the default timeout.
 const overloadLasts = 20 * time.Second
 
-// An overload detects that an SMSC throttles urgent messages to different recipients. The status is
-// no evidence, because SMSCs use the same ones for their rate limit and for a recipient's full queue.
+// An overload detects that an SMSC throttles urgent messages to different recipients. The status does
+// not show the cause, because an SMSC may use the same one for its rate limit and for a recipient's full queue.
 type overload struct {
 	phone   string    // the recipient of the last throttled urgent message
 	at      time.Time // when that message was throttled
 	otherAt time.Time // when one to another recipient was last throttled
 }
 
-func (o *overload) noteThrottled(phone string, now time.Time) {
-	if phone != o.phone {
+// noteThrottled records that the SMSC has throttled any part of p.
+func (o *overload) noteThrottled(p *plannedMessage, now time.Time) {
+	if !p.template.ClassRules.Urgent {
+		return
+	}
+	if phone := p.phone(); phone != o.phone {
 		o.phone = phone
 		o.otherAt = o.at
 	}
@@ -93,7 +97,9 @@ func (s *routeStates) notePartThrottled(c *call) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	x := s.states[c.route.Name]
-	x.caution.noteAnswer(s.node.Steady()) // Otherwise five throttled messages would hold up all codes.
+	now := s.node.Steady()
+	x.parts.overload.noteThrottled(&c.members[0], now)
+	x.caution.noteAnswer(now) // Otherwise five throttled messages would hold up all codes.
 	if !c.partThrottled {
 		c.partThrottled = true
 		x.parts.throttled++

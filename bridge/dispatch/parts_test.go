@@ -105,11 +105,13 @@ func TestLongCodeWaitsOnlyAtAnOverloadedSMSC(t *testing.T) {
 	}{
 		{"two recipients", "code", []int{1, 2}, time.Second, 1, 0},
 		{"the second recipient again", "code", []int{1, 2, 2}, time.Second, 1, 0},
+		{"the first recipient again", "code", []int{1, 1, 2}, 8 * time.Second, 1, 0},
+		{"later parts", "started code", []int{1, 2}, time.Second, 1, 0},
 		{"retries", "retried code", []int{1, 2}, time.Second, 1, 0},
 		{"one recipient", "code", []int{1, 1}, time.Second, 2, 1},
 		{"only one recently", "code", []int{1, 2}, overloadLasts / 2, 1, 1},
 		{"notifications", "notice", []int{1, 2}, time.Second, 2, 1},
-		{"not throttled", "accepted code", []int{1, 2}, time.Second, 1, 1},
+		{"not throttled", "failed code", []int{1, 2}, time.Second, 1, 1},
 		{"no part waits", "code", []int{1, 2}, time.Second, 0, 1},
 	} {
 		inRigWith(t, tt.name, fmt.Sprintf(partsPolicy, "qps: 20"), func(t *testing.T, r *rig) {
@@ -122,7 +124,10 @@ func TestLongCodeWaitsOnlyAtAnOverloadedSMSC(t *testing.T) {
 				switch tt.kind {
 				case "retried code":
 					earlier.members[0].Status.Err = answer.Err
-				case "accepted code":
+				case "failed code":
+					answer = provider.Answer{Kind: store.OutcomeRetry, Err: errcode.NotCalled}
+				case "started code":
+					r.routes.notePartThrottled(earlier)
 					answer = provider.Answer{Kind: store.OutcomeAccepted}
 				}
 				r.routes.learn(earlier, &answer)
