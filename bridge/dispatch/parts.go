@@ -76,10 +76,15 @@ func (l *partsLoad) holdsRoute() bool { return l.debt > l.maxDebt }
 
 // begin counts a planned call. Without a debt, the store's limit is enough for a single submit_sm.
 func (l *partsLoad) begin(c *call) {
-	if c.parts > 1 || l.debt > 0 {
-		c.debt = float64(c.parts)
-		l.debt += c.debt
+	isConcatenated := c.parts > 1
+	if !isConcatenated && l.debt == 0 {
+		return
 	}
+	c.debt = float64(c.parts)
+	if isConcatenated && l.throttled > 0 {
+		c.debt++ // It passes a throttled part, and must leave room for that part's repeat.
+	}
+	l.debt += c.debt
 }
 
 // refund takes back the debt of a call that has not used the SMSC's rate.

@@ -94,6 +94,31 @@ func TestSteadyLongCodesLeaveNoFragment(t *testing.T) {
 	}
 }
 
+// The SMSC throttles no new code here, so there is no sign of overload.
+func TestLongCodesAtFullRateLeaveRoomForRepeats(t *testing.T) {
+	inPartsRig(t, "3 in any second", "qps: 3", inAnySecond(3), func(t *testing.T, r *partsRig) {
+		r.notices(lengths(8, 5)...)
+		for range 30 {
+			r.code(3)
+			pass(500*time.Millisecond - commitTime)
+		}
+		r.wantAllWhole()
+	})
+}
+
+func TestOnlyExemptMessagesPayForRepeats(t *testing.T) {
+	for _, tt := range []struct {
+		parts, throttled int
+		want             float64
+	}{{1, 1, 1}, {2, 0, 2}, {2, 1, 3}, {2, 5, 3}} {
+		load := partsLoad{throttled: tt.throttled, debt: 1}
+		load.begin(&call{parts: tt.parts})
+		if got := load.debt - 1; got != tt.want {
+			t.Errorf("%d parts behind %d throttled messages cost %v submit_sm, want %v", tt.parts, tt.throttled, got, tt.want)
+		}
+	}
+}
+
 func TestLongCodeWaitsOnlyAtAnOverloadedSMSC(t *testing.T) {
 	for _, tt := range []struct {
 		name      string
