@@ -9,7 +9,7 @@
 //     password.
 //   - submit.go builds and sends the submit_sm. cut.go puts the text into them.
 //   - exchange.go matches requests and responses, including late responses. link.go manages the
-//     connection.
+//     connection, and keepalive.go detects a dead one.
 //   - outcome.go maps each command_status to an outcome.
 //   - deliver.go commits and then answers each deliver_sm. receipt.go parses receipts.
 //   - incoming.go decodes incoming messages and their parts.

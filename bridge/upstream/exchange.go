@@ -20,6 +20,7 @@ type request struct {
 func (l *link) exchange(p smpp.PDU, q request) (resp response, code string) {
 	wait := &pending{unbind: p.CommandID() == smpp.UnbindID, answered: make(chan response, 1)}
 	seq := l.expect(wait)
+	pdusAtWrite := l.pdusReceived()
 	switch err := l.write(q.before, smpp.Append(nil, smpp.StatusOK, seq, p)); {
 	case err == nil:
 	case errors.Is(err, errTooLate):
@@ -38,6 +39,9 @@ func (l *link) exchange(p smpp.PDU, q request) (resp response, code string) {
 		code = codeLost
 	case <-timer.C:
 		code = codeTimeout
+		if !wait.unbind {
+			l.probeIfSilent(pdusAtWrite)
+		}
 	}
 	return l.giveUp(seq, wait, q.late, code)
 }
@@ -104,7 +108,7 @@ func (l *link) read() error {
 		if err != nil {
 			return err
 		}
-		l.heard.Store(time.Now().UnixNano())
+		l.notePDU()
 		if h.ID.IsResponse() {
 			l.handleResponse(h, body)
 			continue

@@ -16,7 +16,10 @@ const (
 	writeTimeout = 5 * time.Second // write timeout, after which the connection is closed
 	// answerTimeout limits the wait for an enquire_link_resp. After the SMSC sends unbind, it
 	// also limits the wait for outstanding responses.
-	answerTimeout    = 10 * time.Second
+	answerTimeout = 10 * time.Second
+	// probeTimeout limits the wait for any PDU after a probe. It is long, because a frozen SMSC
+	// still has our submits in its buffer, and closing the connection would discard them.
+	probeTimeout     = 35 * time.Second
 	unbindTimeout    = time.Second
 	tickEvery        = 500 * time.Millisecond
 	maxLateResponses = 4096 // maximum number of timed-out submits that wait for a late response
@@ -43,6 +46,7 @@ type link struct {
 
 	ended      chan struct{} // closed when the reader has ended
 	idle       chan struct{} // signalled when the last call on a closing link ends
+	suspected  chan struct{} // signalled when a probe must be sent
 	deliveries chan delivery // closed by the reader
 	heard      atomic.Int64  // arrival time of the last PDU, in Unix ns
 	// asked is the send time of an unanswered enquire_link, or zero. Only the goroutine of
@@ -60,6 +64,8 @@ type link struct {
 	late    int                 // number of timed-out requests in link.pending (guarded by mu)
 	users   int                 // number of calls in flight (guarded by mu)
 	leaving time.Time           // when link.drain was first called, or zero (guarded by mu)
+	pdus    uint64              // number of PDUs received (guarded by mu)
+	probed  time.Time           // start of the current probe, or zero (guarded by mu)
 }
 
 // pending is a sent request that has no response yet.
@@ -79,7 +85,8 @@ type response struct {
 
 func newLink(r *route, conn net.Conn) *link {
 	l := &link{r: r, conn: conn, frames: smpp.NewReader(conn, smpp.MaxPDU), ended: make(chan struct{}),
-		idle: make(chan struct{}, 1), deliveries: make(chan delivery, maxDeliveries), pending: make(map[uint32]*pending)}
+		idle: make(chan struct{}, 1), suspected: make(chan struct{}, 1),
+		deliveries: make(chan delivery, maxDeliveries), pending: make(map[uint32]*pending)}
 	l.heard.Store(time.Now().UnixNano())
 	return l
 }
@@ -100,6 +107,7 @@ func (l *link) serve(ctx context.Context) error {
 	tick := time.NewTicker(tickEvery)
 	defer tick.Stop()
 	for {
+		var err error
 		select {
 		case <-l.ended:
 			return why
@@ -107,37 +115,18 @@ func (l *link) serve(ctx context.Context) error {
 			l.unbind()
 			<-l.ended
 			return ctx.Err()
+		case <-l.suspected:
+			l.r.c.log.WarnContext(ctx, "upstream silent, holding new messages until it responds", "route", l.r.Name)
+			err = l.enquire()
 		case <-tick.C:
-			if err := l.keepAlive(time.Now()); err != nil {
-				l.close(err)
-				<-l.ended
-				return err
-			}
+			err = l.keepAlive(time.Now())
+		}
+		if err != nil {
+			l.close(err)
+			<-l.ended
+			return err
 		}
 	}
-}
-
-// keepAlive sends enquire_link on an idle connection. It returns an error if the connection
-// must be closed.
-func (l *link) keepAlive(now time.Time) error {
-	l.mu.Lock()
-	left, users := l.leaving, l.users
-	l.mu.Unlock()
-	if !left.IsZero() && (users == 0 || now.Sub(left) >= answerTimeout) {
-		return errUnbound
-	}
-	heard := time.Unix(0, l.heard.Load())
-	switch {
-	case !l.asked.IsZero() && !heard.Before(l.asked):
-		l.asked = time.Time{}
-	case !l.asked.IsZero() && now.Sub(l.asked) >= answerTimeout:
-		return errSilent
-	}
-	if l.asked.IsZero() && now.Sub(heard) >= l.r.SMPP.EnquireLink.Std() {
-		l.asked = now
-		return l.write(time.Time{}, smpp.Append(nil, smpp.StatusOK, l.next(), new(smpp.EnquireLink)))
-	}
-	return nil
 }
 
 // unbind waits for calls in flight, unbinds (SMPP 3.4, 4.2) and closes the connection. Each call
@@ -163,7 +152,7 @@ func (l *link) drain() int {
 	return l.users
 }
 
-// use registers a call on the link. It returns false if the link is closing or closed.
+// use registers a call on the link. It returns false if the link is being probed, closing or closed.
 func (l *link) use() bool {
 	select {
 	case <-l.ended:
@@ -172,7 +161,7 @@ func (l *link) use() bool {
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if !l.leaving.IsZero() {
+	if !l.leaving.IsZero() || !l.probed.IsZero() {
 		return false
 	}
 	l.users++

@@ -146,7 +146,7 @@ func (r *route) acquireLink(ctx context.Context, before time.Time) (*link, provi
 }
 
 func orNotBound(why string) string {
-	if why == "" { // the link exists but is closing
+	if why == "" { // the link exists, but is being probed or closed
 		return codeNotBound
 	}
 	return why

@@ -1,0 +1,72 @@
+package upstream
+
+import (
+	"time"
+
+	"smppbridge/smpp"
+)
+
+// keepAlive sends enquire_link on an idle connection. It returns an error if the connection
+// must be closed.
+func (l *link) keepAlive(now time.Time) error {
+	l.mu.Lock()
+	left, users, probed := l.leaving, l.users, l.probed
+	l.mu.Unlock()
+	if !left.IsZero() && (users == 0 || now.Sub(left) >= answerTimeout) {
+		return errUnbound
+	}
+	isProbing := !probed.IsZero()
+	if isProbing && now.Sub(probed) >= probeTimeout {
+		return errSilent
+	}
+	heard := time.Unix(0, l.heard.Load())
+	switch {
+	case !l.asked.IsZero() && !heard.Before(l.asked):
+		l.asked = time.Time{}
+	case !l.asked.IsZero() && now.Sub(l.asked) >= answerTimeout:
+		return errSilent
+	}
+	awaitsResponse := isProbing || !l.asked.IsZero()
+	if !awaitsResponse && now.Sub(heard) >= l.r.SMPP.EnquireLink.Std() {
+		l.asked = now
+		return l.enquire()
+	}
+	return nil
+}
+
+func (l *link) enquire() error {
+	return l.write(time.Time{}, smpp.Append(nil, smpp.StatusOK, l.next(), new(smpp.EnquireLink)))
+}
+
+// probeIfSilent starts a probe after a submit has timed out, unless a PDU has arrived since the
+// submit's write. pdusAtWrite is the result of l.pdusReceived at that time.
+//
+// A probe is an enquire_link during which the link refuses new calls. A firewall may have
+// forgotten the connection, and every message written to it would then be lost.
+func (l *link) probeIfSilent(pdusAtWrite uint64) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.pdus != pdusAtWrite || !l.probed.IsZero() {
+		return
+	}
+	l.probed = time.Now()
+	select {
+	case l.suspected <- struct{}{}:
+	default: // a signal is already pending
+	}
+}
+
+// notePDU records the arrival of a PDU, which ends any probe.
+func (l *link) notePDU() {
+	l.heard.Store(time.Now().UnixNano())
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.pdus++
+	l.probed = time.Time{}
+}
+
+func (l *link) pdusReceived() uint64 {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.pdus
+}

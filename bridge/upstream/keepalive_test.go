@@ -1,0 +1,116 @@
+package upstream
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"smppbridge/configs"
+	"smppbridge/smpp"
+	"smppbridge/store"
+)
+
+// forgetConnection makes the SMSC ignore everything on the current connection. New ones work.
+func (c *centre) forgetConnection() {
+	forgotten := c.last()
+	c.does(func(w *wire, _ smpp.Header, _ smpp.PDU) bool { return w == forgotten })
+}
+
+func (r *rig) wantAnswer(text string, kind store.OutcomeKind, code string) {
+	r.t.Helper()
+	if a := r.submit("o", text); a.Kind != kind || a.Code != code {
+		r.t.Fatalf("answer = %+v, want kind %v and code %s", a, kind, code)
+	}
+	pass(0)
+}
+
+func (r *rig) wantTraffic(submits, enquiries, connections int) {
+	r.t.Helper()
+	got := [...]int{r.centre.count(smpp.SubmitSMID), r.centre.count(smpp.EnquireLinkID), r.centre.connections()}
+	if want := [...]int{submits, enquiries, connections}; got != want {
+		r.t.Fatalf("submit_sm, enquire_link and connections = %v, want %v", got, want)
+	}
+}
+
+func TestForgottenConnectionGetsNoFurtherMessage(t *testing.T) {
+	for _, tt := range []struct {
+		name      string
+		text      string
+		idle      time.Duration
+		keepalive time.Duration
+	}{
+		{"one part", testText, time.Second, 30 * time.Second},
+		{"several parts", strings.Repeat(testText, 40), time.Second, 30 * time.Second},
+		{"the keepalive is due during the probe", testText, 25 * time.Second, 30 * time.Second},
+		{"a rare keepalive", testText, time.Second, 10 * time.Minute},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			inRig(t, func(t *testing.T, r *rig) {
+				pass(tt.idle)
+				r.centre.forgetConnection()
+				r.wantAnswer(tt.text, store.OutcomeUncertain, codeTimeout)
+				r.wantTraffic(1, 1, 1)
+
+				r.wantAnswer(testText, store.OutcomeRetry, codeNotBound)
+				pass(34 * time.Second)
+				r.wantAnswer(testText, store.OutcomeRetry, codeNotBound)
+				r.wantTraffic(1, 1, 1)
+
+				pass(2 * time.Second)
+				r.wantAnswer(testText, store.OutcomeAccepted, codeOK)
+				r.wantTraffic(2, 1, 2)
+			}, func(r *Route) { r.SMPP.EnquireLink = configs.Duration(tt.keepalive) })
+		})
+	}
+}
+
+func TestLaterTimeoutsDoNotProlongAProbe(t *testing.T) {
+	inRig(t, func(t *testing.T, r *rig) {
+		pass(time.Second)
+		r.centre.forgetConnection()
+		time.AfterFunc(r.route.Timeout-time.Millisecond, func() { r.submit("later", testText) })
+		r.wantAnswer(testText, store.OutcomeUncertain, codeTimeout)
+		pass(36 * time.Second)
+		r.wantTraffic(2, 1, 2)
+	})
+}
+
+func TestProbeKeepsTheDeadlineOfAnEarlierKeepalive(t *testing.T) {
+	inRig(t, func(t *testing.T, r *rig) {
+		pass(time.Second)
+		r.centre.forgetConnection()
+		pass(30 * time.Second)
+		r.wantAnswer(testText, store.OutcomeUncertain, codeTimeout)
+		pass(7 * time.Second)
+		r.wantTraffic(1, 2, 2)
+	})
+}
+
+func TestAnyPDUEndsAProbe(t *testing.T) {
+	for _, pdu := range []smpp.PDU{new(smpp.EnquireLinkResp), new(smpp.SubmitSMResp), new(smpp.EnquireLink), new(smpp.GenericNack)} {
+		inRig(t, func(t *testing.T, r *rig) {
+			pass(time.Second)
+			r.centre.forgetConnection()
+			r.wantAnswer(testText, store.OutcomeUncertain, codeTimeout)
+			pass(30 * time.Second)
+
+			r.centre.does(nil)
+			r.centre.last().send(smpp.StatusOK, 99, pdu)
+			pass(0)
+			r.wantAnswer(testText, store.OutcomeAccepted, codeOK)
+			pass(20 * time.Second)
+			r.wantTraffic(2, 1, 1)
+		})
+	}
+}
+
+func TestTimeoutOnALiveConnectionStartsNoProbe(t *testing.T) {
+	inRig(t, func(t *testing.T, r *rig) {
+		pass(time.Second)
+		r.centre.answersSubmits(func(n int) (smpp.Status, string, bool) { return smpp.StatusOK, "7", n > 1 })
+		time.AfterFunc(time.Second, func() { r.submit("answered", testText) })
+		r.wantAnswer(testText, store.OutcomeUncertain, codeTimeout)
+		r.wantAnswer(testText, store.OutcomeAccepted, codeOK)
+		r.wantTraffic(3, 0, 1)
+	})
+}
