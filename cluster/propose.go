@@ -55,7 +55,6 @@ func (n *Node) Propose(ctx context.Context, cmd store.Command) (store.Result, er
 type traits struct {
 	own         bool // a follower must not forward it to the leader
 	accept      bool // it adds new messages, so it is refused first under load
-	urgent      bool // one of those messages is urgent
 	allAccepted bool // it is a Finish command, and the provider has accepted all of its calls
 }
 
@@ -64,9 +63,6 @@ func traitsOf(cmd store.Command) traits {
 	switch cmd := cmd.(type) {
 	case *store.Accept:
 		t.accept = true
-		for i := range cmd.Messages {
-			t.urgent = t.urgent || cmd.Messages[i].Message.Urgent
-		}
 	case *store.Finish:
 		isNotAccepted := func(o store.Outcome) bool { return o.Kind != store.OutcomeAccepted }
 		t.allAccepted = !slices.ContainsFunc(cmd.Outcomes, isNotAccepted)

@@ -313,7 +313,7 @@ func (q *queue) decided(l *raft.Log, r store.Result) (awaited bool) {
 		return false
 	}
 	if p.traits.accept {
-		q.stream.noteAccept(p.traits.urgent)
+		q.stream.noteAccept()
 	}
 	if !q.answersEarly(p, r) {
 		return true

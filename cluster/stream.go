@@ -25,13 +25,12 @@ const (
 type stream struct {
 	store *store.Store
 
-	mu           sync.Mutex    // guards the fields below
-	commitTime   time.Duration // the usual duration of a commit
-	commitBegan  time.Time     // zero unless a commit is running
-	inCommits    time.Duration // the total duration of all commits
-	accepts      int           // consecutive Accept commands, at most streamAccepts
-	lastAccept   time.Time     // by stream.now
-	urgentStaged bool          // an urgent message waits for the next commit
+	mu          sync.Mutex    // guards the fields below
+	commitTime  time.Duration // the usual duration of a commit
+	commitBegan time.Time     // zero unless a commit is running
+	inCommits   time.Duration // the total duration of all commits
+	accepts     int           // consecutive Accept commands, at most streamAccepts
+	lastAccept  time.Time     // by stream.now
 }
 
 // StreamGap returns how long this node postpones writes of the state file, in favour of a steady
@@ -52,20 +51,14 @@ func (s *stream) gap() time.Duration {
 	return gap
 }
 
-// noteAccept records an applied Accept command. An urgent message ends the stream, and the next
-// stream cannot begin until that message is in the state file.
-func (s *stream) noteAccept(urgent bool) {
+// noteAccept records an applied Accept command.
+func (s *stream) noteAccept() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.urgentStaged = s.urgentStaged || urgent
-	switch {
-	case s.urgentStaged:
+	if s.hasPaused() {
 		s.accepts = 0
-	case s.hasPaused():
-		s.accepts = 1
-	default:
-		s.accepts = min(s.accepts+1, streamAccepts)
 	}
+	s.accepts = min(s.accepts+1, streamAccepts)
 	s.lastAccept = s.now()
 }
 
@@ -84,7 +77,6 @@ func (s *stream) endCommit() {
 	s.commitTime = min(took, s.commitTime*5/4+time.Millisecond)
 	s.inCommits += took
 	s.commitBegan = time.Time{}
-	s.urgentStaged = false
 }
 
 // hasPaused reports whether the next Accept command is overdue. The caller must hold s.mu.

@@ -20,7 +20,7 @@ func (s *stream) playCommits(n int, each time.Duration) {
 func (s *stream) playAccepts(n int, every time.Duration) {
 	for range n {
 		time.Sleep(every)
-		s.noteAccept(false)
+		s.noteAccept()
 	}
 }
 
@@ -49,16 +49,6 @@ func TestStreamRules(t *testing.T) {
 		{"nor is a running commit", 20 * ms, 8, ms, func(s *stream) {
 			s.beginCommit()
 			time.Sleep(time.Second)
-		}, 160 * ms},
-		{"an urgent message", 20 * ms, 8, ms, func(s *stream) { s.noteAccept(true) }, 0},
-		{"Accepts before its commit", 20 * ms, 8, ms, func(s *stream) {
-			s.noteAccept(true)
-			s.playAccepts(8, 0)
-		}, 0},
-		{"Accepts after its commit", 20 * ms, 8, ms, func(s *stream) {
-			s.noteAccept(true)
-			s.playCommits(1, 20*ms)
-			s.playAccepts(8, 0)
 		}, 160 * ms},
 	} {
 		synctest.Test(t, func(t *testing.T) {
@@ -114,7 +104,7 @@ func TestListOnASlowDiskSharesCommits(t *testing.T) {
 	}{
 		{"notifications", func(*store.Message) {}, 2, 4},
 		{"large commands", func(m *store.Message) { m.Params = string(make([]byte, smallCommitBytes/4)) }, 10, 13},
-		{"codes", func(m *store.Message) { m.Urgent = true }, messages / 2, messages},
+		{"codes", func(m *store.Message) { m.Urgent = true }, 2, 4},
 		{"responses that wait for the provider", func(m *store.Message) { m.AnswerBy = time.Now().Add(time.Second).UnixMilli() }, messages / 2, messages},
 	} {
 		faketime.Run(t, tt.name, func(t *testing.T) {

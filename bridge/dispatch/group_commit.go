@@ -60,7 +60,7 @@ func (l *leadership) awaitMoreMessages(ctx context.Context) {
 		interval = urgentInterval
 	}
 	isFrequent := l.beginRate.take(interval) > 0
-	if !isFrequent && !l.yieldsToStream() {
+	if !isFrequent && l.streamGap() == 0 {
 		return
 	}
 	select {
@@ -76,21 +76,10 @@ func (l *leadership) awaitMoreMessages(ctx context.Context) {
 			return
 		case <-time.After(wait):
 		}
-		if !l.yieldsToStream() {
+		if l.streamGap() == 0 {
 			return
 		}
 	}
-}
-
-// yieldsToStream reports whether the next Begin command should wait for the cluster's next write of
-// the state file. A code can be due without having ended the stream, for example as a retry.
-func (l *leadership) yieldsToStream() bool {
-	if l.streamGap() == 0 {
-		return false
-	}
-	dueAt, found, err := l.node.Store.NextDue(store.ActionUrgent, -1)
-	urgentIsDue := found && dueAt <= l.node.Clock().UnixMilli()
-	return err == nil && !urgentIsDue
 }
 
 // nextBatch returns the outcomes for one Finish command, starting with the given outcome. If

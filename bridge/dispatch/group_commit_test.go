@@ -148,8 +148,8 @@ func TestDrainedRoundYieldsToAStream(t *testing.T) {
 		{"a commit shows new messages", time.Hour, nextCommit, gap},
 		{"a message arrived during the Begin command", time.Hour, notification, 2 * gap},
 		{"the stream ends", groupInterval * 3 / 2, notification, 2 * groupInterval},
-		{"a code is due", time.Hour, code(0), 0},
-		{"a code becomes due", time.Hour, code(groupInterval * 5 / 2), 3 * groupInterval},
+		{"a code is due", time.Hour, code(0), 2 * gap},
+		{"a code becomes due", time.Hour, code(groupInterval * 5 / 2), 2 * gap},
 	} {
 		inRigWith(t, tt.name, rigPolicy, func(t *testing.T, r *rig) {
 			queued, stop := r.node.Store.Watch(store.WatchSend)

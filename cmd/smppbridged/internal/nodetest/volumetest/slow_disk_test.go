@@ -43,10 +43,8 @@ func TestListOnSlowDisks(t *testing.T) {
 		}
 
 		codes.MustSubmit(Phone, "您的验证码是"+PrivateCode+"，5分钟内有效，请勿泄露。")
-		Want(t, "the gap after a code", leader.Cluster.StreamGap(), time.Duration(0))
+		Want(t, "a stream after a code", leader.Cluster.StreamGap() > 0, true)
 
-		send(20)
-		Want(t, "a stream before the transfer", leader.Cluster.StreamGap() > 0, true)
 		f.HandOverTo(follower)
 		send(20)
 		for _, id := range ids {
