@@ -75,14 +75,7 @@ func (r *route) sign(keys Keys, q request) *http.Request {
 
 // signingTime returns the timestamp for a request. It normally uses the local clock. If that
 // clock is known to be wrong, signingTime uses the API server's time.
-func (r *route) signingTime() time.Time {
-	if r.corrected != nil {
-		if now := r.corrected(); !now.IsZero() {
-			return now
-		}
-	}
-	return time.Now()
-}
+func (r *route) signingTime() time.Time { return correctedOr(r.corrected, time.Now) }
 
 // query makes one read-only API call. Queries do not count towards the concurrency limit
 // Route.Workers. The returned error contains no private data, so it is safe to log.

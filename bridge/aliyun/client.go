@@ -57,7 +57,8 @@ type Config struct {
 
 	// Corrected is optional. It returns the API server's time if the machine's clock is wrong,
 	// and the zero time otherwise. The Client uses this time to sign requests and to choose the
-	// dates in queries. Deadlines always use Config.Now.
+	// dates in queries. So do its queues, and the Temporary credentials of its routes and queues,
+	// which call it from their own goroutines. Deadlines always use Config.Now.
 	Corrected func() time.Time
 
 	// Site adapts the Client to Alibaba Cloud's international site. It is nil for the China
@@ -102,6 +103,7 @@ func (c *Client) SetRoutes(routes []Route) error {
 			return fmt.Errorf("aliyun: route %q: %w", cfg.Name, err)
 		}
 		r.corrected, r.site = c.corrected, c.site
+		correctClockOf(cfg.Credentials, c.corrected)
 		next[cfg.Name] = r
 	}
 	for name, r := range next {

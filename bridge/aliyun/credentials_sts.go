@@ -75,7 +75,9 @@ func AssumeRole(base Credentials, role Role, log *slog.Logger) (*Temporary, erro
 	if err != nil {
 		return nil, fmt.Errorf("assume role: %w", err)
 	}
-	return newTemporary(&assumeRole{s, base}, log), nil
+	t := newTemporary(&assumeRole{s, base}, log)
+	s.now = t.serviceTime
+	return t, nil
 }
 
 // AssumeRoleWithOIDC exchanges an identity provider's token for a role's credentials. It needs
@@ -94,7 +96,9 @@ func AssumeRoleWithOIDC(role OIDCRole, log *slog.Logger) (*Temporary, error) {
 	case role.TokenFile == "":
 		return nil, errors.New("oidc: no token file")
 	}
-	return newTemporary(&oidc{s, role.Provider, role.TokenFile}, log), nil
+	t := newTemporary(&oidc{s, role.Provider, role.TokenFile}, log)
+	s.now = t.serviceTime
+	return t, nil
 }
 
 // oidcInEnv reports whether all environment variables for AssumeRoleWithOIDC are set.
@@ -112,7 +116,7 @@ type sts struct {
 	role   Role
 	url    *url.URL
 	client *http.Client
-	now    func() time.Time
+	now    func() time.Time // the clock of the Temporary that uses this client
 }
 
 // newSTS checks role and fills in defaults.
@@ -136,7 +140,7 @@ func newSTS(role Role) (*sts, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &sts{role: role, url: target, client: newServiceClient(proxy), now: time.Now}, nil
+	return &sts{role: role, url: target, client: newServiceClient(proxy)}, nil
 }
 
 // stsURL returns the URL of an endpoint. It allows plain HTTP only on loopback, because the

@@ -254,3 +254,58 @@ func TestRolesThatAreRefused(t *testing.T) {
 		}
 	}
 }
+
+// A role that is based on another role works with a wrong local clock, for a route and for a queue.
+func TestRolesUseTheCorrectedTime(t *testing.T) {
+	uses := map[string]func(*Client, Credentials) error{
+		"route": func(c *Client, role Credentials) error {
+			return c.SetRoutes([]Route{{Name: "main", Endpoint: "127.0.0.1:1", Credentials: role}})
+		},
+		"queue": func(c *Client, role Credentials) error {
+			_, err := c.queueReaders(Queue{Name: "q", Reports: "reports", Credentials: role})
+			return err
+		},
+	}
+	tokenFile := filepath.Join(t.TempDir(), "token")
+	if err := os.WriteFile(tokenFile, []byte("oidc-token"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	for _, off := range []time.Duration{8 * time.Hour, -8 * time.Hour} {
+		right := func() time.Time { return time.Now().Add(off) }
+		srv := serve(t, func(w http.ResponseWriter, r *http.Request) {
+			stamp, _ := time.Parse(time.RFC3339, r.Header.Get("x-acs-date")+r.URL.Query().Get("Timestamp"))
+			if right().Sub(stamp).Abs() > 15*time.Minute {
+				respond(400, `{"Code":"InvalidTimeStamp.Expired"}`)(w, r)
+				return
+			}
+			respond(200, stsResponse("STS.i", right().Add(time.Hour)))(w, r)
+		})
+		for name, use := range uses {
+			role := Role{ARN: testRoleARN, Endpoint: srv.URL}
+			base, err := AssumeRoleWithOIDC(OIDCRole{Role: role, Provider: testProvider, TokenFile: tokenFile}, nil)
+			if err != nil {
+				t.Fatal(err)
+			}
+			assumed, err := AssumeRole(base, role, nil)
+			if err != nil {
+				t.Fatal(err)
+			}
+			client, err := New(Config{Corrected: right})
+			if err != nil {
+				t.Fatal(err)
+			}
+			if err := use(client, assumed); err != nil {
+				t.Fatal(err)
+			}
+			for _, c := range []*Temporary{base, assumed} {
+				wait, err := c.renew(t.Context())
+				if err != nil || wait > 30*time.Minute {
+					t.Fatalf("%s, clock skew %v: renew() = %v, %v; want at most half an hour, and no error", name, off, wait, err)
+				}
+				if _, err := c.Keys(); err != nil {
+					t.Errorf("%s, clock skew %v: Keys() = %v, want no error", name, off, err)
+				}
+			}
+		}
+	}
+}

@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"math/rand/v2"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -60,6 +61,8 @@ type Temporary struct {
 	now  func() time.Time
 	wake chan struct{} // makes Run fetch immediately (capacity 1)
 
+	corrected atomic.Pointer[func() time.Time] // a Config.Corrected, or nil
+
 	mu      sync.Mutex // guards the fields below
 	current session    // the cached AccessKey, or the zero value
 	err     error      // result of the last fetch
@@ -76,6 +79,27 @@ func newTemporary(from fetcher, log *slog.Logger) *Temporary {
 		log = slog.New(slog.DiscardHandler)
 	}
 	return &Temporary{from: from, log: log, now: time.Now, wake: make(chan struct{}, 1), pending: make(chan struct{})}
+}
+
+// correctClockOf makes temporary credentials, and those that they are based on, use a
+// Config.Corrected. The credentials exist before the Client that knows the API's time.
+func correctClockOf(credentials Credentials, corrected func() time.Time) {
+	t, isTemporary := credentials.(*Temporary)
+	if !isTemporary || corrected == nil {
+		return
+	}
+	t.corrected.Store(&corrected)
+	if role, ok := t.from.(*assumeRole); ok {
+		correctClockOf(role.base, corrected)
+	}
+}
+
+// serviceTime returns the time for signing requests, and for judging a key's expiry.
+func (t *Temporary) serviceTime() time.Time {
+	if corrected := t.corrected.Load(); corrected != nil {
+		return correctedOr(*corrected, t.now).Round(0)
+	}
+	return t.now().Round(0)
 }
 
 // Keys implements Credentials. If there is no valid AccessKey, it waits up to half a second for
@@ -103,7 +127,7 @@ func (t *Temporary) cached() (Keys, <-chan struct{}, error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.current.keys.reveal != nil {
-		if t.now().Round(0).Before(t.current.expires) {
+		if t.serviceTime().Before(t.current.expires) {
 			return t.current.keys, nil, nil
 		}
 		t.current = session{}
@@ -170,7 +194,7 @@ func (t *Temporary) renew(ctx context.Context) (time.Duration, error) {
 	limited, cancel := context.WithTimeout(ctx, fetchTimeout)
 	defer cancel()
 	got, err := t.from.fetch(limited)
-	now := t.now().Round(0)
+	now := t.serviceTime()
 	left := got.expires.Sub(now)
 	if err == nil && left <= 0 {
 		err = errKeysExpired

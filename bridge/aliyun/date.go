@@ -105,11 +105,14 @@ func (c *Client) noteDate(header http.Header) {
 // searchNow returns the current time for queries about sent messages. It prefers
 // Config.Corrected to the local clock. With a wrong local clock, a query could cover the wrong
 // days and silently find nothing.
-func (c *Client) searchNow() time.Time {
-	if c.corrected != nil {
-		if now := c.corrected(); !now.IsZero() {
+func (c *Client) searchNow() time.Time { return correctedOr(c.corrected, c.now) }
+
+// correctedOr returns the time of a Config.Corrected, or the local time if there is no correction.
+func correctedOr(corrected, local func() time.Time) time.Time {
+	if corrected != nil {
+		if now := corrected(); !now.IsZero() {
 			return now
 		}
 	}
-	return c.now()
+	return local()
 }

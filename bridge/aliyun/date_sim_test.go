@@ -42,3 +42,25 @@ func TestCorrectedTimeSignsAndSearches(t *testing.T) {
 		}
 	}
 }
+
+func TestCorrectedTimeSignsForQueues(t *testing.T) {
+	keys, err := aliyun.Static("sim-key", "sim-secret", "")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, off := range []time.Duration{8 * time.Hour, -8 * time.Hour} {
+		right := func() time.Time { return time.Now().Add(off) }
+		_, addr := simOn(t, func(c *aliyunsim.Config) {
+			c.Now = right
+			c.Accounts[0].ReportQueue = reportQueue
+		})
+		client, err := aliyun.New(aliyun.Config{Corrected: right})
+		if err != nil {
+			t.Fatal(err)
+		}
+		queue := aliyun.Queue{Name: "q", Endpoint: addr, TokenEndpoint: addr, Plain: true, Credentials: keys, Reports: reportQueue}
+		if err := client.TryQueue(t.Context(), queue); err != nil {
+			t.Errorf("clock skew %v: TryQueue() = %v, want nil", off, err)
+		}
+	}
+}

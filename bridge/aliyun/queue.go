@@ -44,10 +44,10 @@ type Queue struct {
 // deletes a message only after the sink has committed it. The queue redelivers messages that
 // are not deleted.
 type Queues struct {
-	log     *slog.Logger
-	now     func() time.Time
-	metrics *queueMetrics
-	dial    dialFunc // optional
+	log       *slog.Logger
+	metrics   *queueMetrics
+	dial      dialFunc         // optional
+	corrected func() time.Time // optional; copied from Config.Corrected
 
 	mu      sync.Mutex
 	readers []*queueReader // guarded by mu
@@ -63,18 +63,22 @@ func NewQueues(log *slog.Logger, reg prometheus.Registerer) (*Queues, error) {
 	if err != nil {
 		return nil, fmt.Errorf("aliyun: metrics of queues: %w", err)
 	}
-	return &Queues{log: log, now: time.Now, metrics: m, changed: make(chan struct{})}, nil
+	return &Queues{log: log, metrics: m, changed: make(chan struct{})}, nil
 }
 
-// NewQueues is like the function [NewQueues], but the queues connect with c's Config.Dial.
+// NewQueues is like the function [NewQueues], but the queues use c's Config.Dial and Config.Corrected.
 func (c *Client) NewQueues(log *slog.Logger, reg prometheus.Registerer) (*Queues, error) {
 	queues, err := NewQueues(log, reg)
 	if err != nil {
 		return nil, err
 	}
 	queues.dial = c.dial
+	queues.corrected = c.corrected
 	return queues, nil
 }
+
+// now returns the time for signing requests, and for judging the expiry of a queue's credentials.
+func (q *Queues) now() time.Time { return correctedOr(q.corrected, time.Now) }
 
 // Set replaces all queues. On an error, nothing changes.
 func (q *Queues) Set(list []Queue) error {
@@ -117,6 +121,7 @@ func (q *Queues) newReaders(cfg Queue) (list []*queueReader, err error) {
 	if err != nil {
 		return nil, err
 	}
+	correctClockOf(cfg.Credentials, q.corrected)
 	for _, of := range []struct{ kind, queue string }{{queueOfReports, cfg.Reports}, {queueOfIncoming, cfg.Incoming}} {
 		if of.queue == "" {
 			continue

@@ -24,7 +24,7 @@ next.NodeDrained: ["When the maintenance is over, run smppctl undrain on {1}, or
 next.AdminOpen: ["Run smppctl user add NAME --role admin on the node.", "请在节点上运行 smppctl user add NAME --role admin。"]
 next.LogDiskNearlyFull: ["Free some space, or lower message_log.max_files.", "请释放磁盘空间，或调低 message_log.max_files。"]
 next.LogBroken: ["Start journald, then restart the node. Sending is not affected.", "请启动 journald，然后重启节点。发送不受影响。"]
-next.NotifyFails: ["The node's log has the robot's error code. Check the URL, the secret, and the robot's keyword and allowed addresses.", "机器人的错误码见节点日志。请检查 URL、加签密钥，以及机器人的关键词和 IP 白名单。"]
+next.NotifyFails: ["The node's log has the robot's error code. Check the URL, the secret, the node's clock, and the robot's keyword and allowed addresses.", "机器人的错误码见节点日志。请检查 URL、加签密钥、节点的时钟，以及机器人的关键词和 IP 白名单。"]
 next.BackupOld: ["On the node that has the schedule, run smppctl backup DIR --schedule=run to see the error. Check that the folder is mounted and has space.", "请在设置了定时备份的节点上运行 smppctl backup DIR --schedule=run，查看报错，并确认备份目录已挂载且空间充足。"]
 next.SubmitsRefused: ["Check whether a route is down, an account's window is full, or a node's disk is full or slow.", "请检查是否有通道故障、账号的未完成短信达到上限（window），或节点磁盘已满、过慢。"]
 next.TextsUnmatched: ["An admin can collect the texts on the account's page “Moving a system” in the console. It adds approved templates, and drafts the missing ones.", "管理员可在控制台该账号的“迁移旧系统”页收集这些短信，添加已审核的模板，并为其余短信生成模板草稿。"]

@@ -104,7 +104,8 @@ func (s *Server) testNotification(r request, _ empty) (empty, error) {
 	if s.Config.Notify.URLFile == "" {
 		return empty{}, policychange.Refuse(http.StatusConflict, "", "no_robot")
 	}
-	if err := notify.Test(r.Context(), s.Config.Notify, s.Dial, s.Config.NodeID); err != nil {
+	robot := notify.Options{Config: s.Config.Notify, Node: s.Config.NodeID, Dial: s.Dial, Corrected: s.Cluster.CorrectedTime}
+	if err := notify.Test(r.Context(), robot); err != nil {
 		return empty{}, policychange.Refuse(http.StatusBadGateway, "", "robot_failed", err.Error())
 	}
 	return empty{}, nil

@@ -44,7 +44,7 @@ func PostWaiting(ctx context.Context, o Options, restoreURL string, isWaiting fu
 	text := heading(words, o.Node) + "\n\n" + words.Text("notify.waiting", restoreURL)
 	round := cmp.Or(o.Every, defaultEvery)
 	for pause := round; state.Sleep(ctx, pause) && isWaiting(); pause = retryAfter * round {
-		err := post(ctx, o.Config, o.Dial, text)
+		err := post(ctx, o, text)
 		if err == nil || ctx.Err() != nil {
 			return
 		}

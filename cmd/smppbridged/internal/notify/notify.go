@@ -77,6 +77,9 @@ type Options struct {
 	Metrics  prometheus.Registerer
 	Every    time.Duration // length of a round (default: 10 s)
 	Dial     Dial
+	// Corrected is optional. It returns the right time if the machine's clock is known to be wrong,
+	// and the zero time otherwise.
+	Corrected func() time.Time
 }
 
 // A Notifier posts the changes of the serious problems.
@@ -91,7 +94,7 @@ type Notifier struct {
 func New(o Options) *Notifier {
 	return &Notifier{
 		opts: o, words: languageOf(o.Config),
-		post: func(ctx context.Context, text string) error { return post(ctx, o.Config, o.Dial, text) },
+		post: func(ctx context.Context, text string) error { return post(ctx, o, text) },
 		failing: promauto.With(o.Metrics).NewGauge(prometheus.GaugeOpts{
 			Name: "smppbridge_notify_failing", Help: "1 if the last post to the chat group failed."}),
 	}
@@ -106,10 +109,10 @@ func heading(words *wording.Language, node string) string {
 	return "smppbridge · " + words.Text("frame.node", node)
 }
 
-// Test posts a test from any node.
-func Test(ctx context.Context, cfg configs.Notify, dial Dial, node string) error {
-	words := languageOf(cfg)
-	return post(ctx, cfg, dial, heading(words, node)+"\n\n"+words.Text("notify.test"))
+// Test posts a test from any node. It uses only o.Config, o.Node, o.Dial and o.Corrected.
+func Test(ctx context.Context, o Options) error {
+	words := languageOf(o.Config)
+	return post(ctx, o, heading(words, o.Node)+"\n\n"+words.Text("notify.test"))
 }
 
 // A term holds what one leader knows about the group.

@@ -17,7 +17,6 @@ import (
 
 	"smppbridge/bridge/provider/httpcall"
 	"smppbridge/cmd/internal/nodefiles"
-	"smppbridge/configs"
 )
 
 const answerWithin = 10 * time.Second
@@ -30,8 +29,8 @@ type uncertainError struct{ error }
 
 // post sends a text to the robot. It reads the robot's file each time, so a new URL needs no
 // restart. Its errors quote neither the URL nor the answer, which can repeat the URL.
-func post(ctx context.Context, cfg configs.Notify, dial Dial, text string) error {
-	robot, err := nodefiles.NotifyRobot(cfg)
+func post(ctx context.Context, o Options, text string) error {
+	robot, err := nodefiles.NotifyRobot(o.Config)
 	if err != nil {
 		return err
 	}
@@ -39,9 +38,9 @@ func post(ctx context.Context, cfg configs.Notify, dial Dial, text string) error
 	if err != nil {
 		return err
 	}
-	client := httpcall.New(httpcall.Config{Proxy: proxy, Dial: dial, Timeout: answerWithin})
+	client := httpcall.New(httpcall.Config{Proxy: proxy, Dial: o.Dial, Timeout: answerWithin})
 	defer client.CloseIdleConnections()
-	req, err := newRequest(ctx, robot, text, time.Now())
+	req, err := newRequest(ctx, robot, text, o.signingTime())
 	if err != nil {
 		return errors.New("the robot's URL cannot be used")
 	}
@@ -67,6 +66,16 @@ func post(ctx context.Context, cfg configs.Notify, dial Dial, text string) error
 		return err
 	}
 	return nil
+}
+
+// signingTime returns the timestamp of a post. DingTalk and Feishu refuse one that is off by over an hour.
+func (o Options) signingTime() time.Time {
+	if o.Corrected != nil {
+		if now := o.Corrected(); !now.IsZero() {
+			return now
+		}
+	}
+	return time.Now()
 }
 
 func newRequest(ctx context.Context, robot nodefiles.Robot, text string, now time.Time) (*http.Request, error) {
@@ -102,7 +111,7 @@ func sign(key, message string) string {
 func meaning(code int) string {
 	switch code {
 	case 310000:
-		return ": check the robot's security settings: its secret, the keyword smppbridge, or this node's address"
+		return ": check the robot's security settings: its secret, the keyword smppbridge, or this node's address; also check this node's clock"
 	case 19021:
 		return ": the secret or this node's clock is wrong"
 	case 19022:

@@ -77,6 +77,7 @@ func TestPost(t *testing.T) {
 		"\ufeff" + server.URL + wecom + "\r\n":         "",
 		server.URL + feishu + "\r\n" + secret + "\r\n": "",
 		server.URL + ding:                              "310000: check",
+		server.URL + ding + "\n" + secret + "2":        "this node's clock",
 		server.URL + feishu + "\n" + secret + "2":      "19021: the secret",
 		server.URL + wecom + "2":                       "93000: the URL is wrong",
 		server.URL + "/filter" + ding:                  "not from DingTalk",
@@ -92,7 +93,7 @@ func TestPost(t *testing.T) {
 		if err := os.WriteFile(file, []byte(content), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		err := post(t.Context(), configs.Notify{URLFile: file}, nil, "smppbridge \"余额\" & <b>")
+		err := post(t.Context(), Options{Config: configs.Notify{URLFile: file}}, "smppbridge \"余额\" & <b>")
 		if got := fmt.Sprint(err); (err == nil) != (want == "") || !strings.Contains(got, want) || strings.Contains(got, "private") {
 			t.Errorf("file %q: error = %v; want %q and no secret", content, err, want)
 		}

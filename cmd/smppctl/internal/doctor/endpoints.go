@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"smppbridge/bridge/aliyun"
@@ -211,9 +212,10 @@ func (p *probe) checkAPI(ctx context.Context) {
 	}
 	// The client signs its requests with the API's time. Otherwise, a wrong local clock would
 	// be reported as a wrong AccessKey.
-	var apiTime time.Time
+	var corrected atomic.Value // A role's goroutine reads it too.
+	corrected.Store(time.Time{})
 	client, err := aliyun.New(aliyun.Config{
-		Corrected: func() time.Time { return apiTime },
+		Corrected: func() time.Time { return corrected.Load().(time.Time) },
 		Routes:    []aliyun.Route{{Name: p.Name, Endpoint: p.Addr, Plain: p.Plain, Credentials: keys, Workers: 1, Timeout: p.Timeout, SDK: p.usesSDK()}},
 	})
 	if err != nil {
@@ -221,10 +223,12 @@ func (p *probe) checkAPI(ctx context.Context) {
 		return
 	}
 	began := time.Now()
-	if apiTime, err = client.Time(ctx); err != nil {
+	apiTime, err := client.Time(ctx)
+	if err != nil {
 		p.failEndpoint(err)
 		return
 	}
+	corrected.Store(apiTime)
 	p.ok("endpoint", p.sprintf("%s: %s answers in %d ms", p.label(), p.Addr, time.Since(began).Milliseconds()))
 	p.checkClock(max(began.Sub(apiTime), time.Until(apiTime)), failClockOffset) // the request's duration does not count as clock skew
 	if p.keys != nil && p.awaitKey(ctx) {

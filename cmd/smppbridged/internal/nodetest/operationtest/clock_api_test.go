@@ -6,6 +6,10 @@ import (
 	"net/http"
 	"net/http/httputil"
 	"net/url"
+	"os"
+	"path/filepath"
+	"strconv"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -72,6 +76,34 @@ func TestClockOfTheMachineDoesNotSign(t *testing.T) {
 		}
 		s.Bind("test", smpp.Transmitter).MustSubmit(Phone, "hello")
 		s.Eventually("the SMS is sent", func() bool { return s.SMSCount(Phone) == 1 })
+	})
+}
+
+// DingTalk refuses a signed post whose timestamp is off by over an hour.
+func TestClockOfTheMachineDoesNotSignPosts(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		api := NewDatedAPI(t)
+		api.Set(-8 * time.Hour)
+		var posts atomic.Int64
+		robot := ServeHTTP(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			stamp, _ := strconv.ParseInt(r.FormValue("timestamp"), 10, 64)
+			if api.Now().Sub(time.UnixMilli(stamp)).Abs() > time.Hour {
+				fmt.Fprint(w, `{"errcode":310000}`)
+				return
+			}
+			posts.Add(1)
+			fmt.Fprint(w, `{"errcode":0}`)
+		}))
+		file := filepath.Join(t.TempDir(), "robot")
+		Want(t, "error of WriteFile", os.WriteFile(file, []byte(robot.URL+"/robot/send?access_token=a\nSECb"), 0o600), nil)
+		s := api.StartNode(t, new(SettableClock).Option, func(o *node.Options) {
+			o.Notify.URLFile, o.NotifyEvery = file, 100*time.Millisecond
+		})
+		awaitClockWarning(s, "ahead of the SMS API")
+		s.Eventually("the leader posts that the cluster is new", func() bool { return posts.Load() > 0 })
+		if status, body := Request(t, http.MethodPost, "http://"+s.HTTPAddr.String()+"/v1/notifications", ""); status/100 != 2 {
+			t.Errorf("test post = %d %s, want success", status, body)
+		}
 	})
 }
 
