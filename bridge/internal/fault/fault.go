@@ -36,7 +36,7 @@ var advice = map[string]string{
 	ProxyTunnel:     "The proxy is slow, cannot reach the endpoint, or speaks another protocol. Read the proxy's log, and check the scheme in the node's HTTPS_PROXY.",
 	Handshake:       "The TLS handshake is slow or fails. A firewall may inspect TLS or block the endpoint's name: have the name allowed and exempted from inspection.",
 	NotTLS:          "The other side does not speak TLS. Check the endpoint's port and the route's key plain. The URL of a proxy usually begins with http://.",
-	UnknownCA:       "The certificate is from an unknown CA. If a firewall inspects TLS, add the company's CA to the system's certificates or to SSL_CERT_FILE, and restart the node. Otherwise install the package ca-certificates.",
+	UnknownCA:       "The certificate is from an unknown CA. If a firewall inspects TLS, add the company's CA to the system's certificates or to SSL_CERT_FILE, and restart the node. Otherwise install or update the package ca-certificates, and restart the node.",
 	CertificateName: "The certificate is for another name. Check the route's endpoint, /etc/hosts and DNS. A gateway needs a certificate for the name in endpoint.",
 	CertificateTime: "The certificate has expired or is not valid yet. Check the node's clock, and the certificate of a gateway or firewall on the way.",
 	NoAnswer:        "Requests get no answer. The provider may be slow or down, or a firewall or proxy cuts connections. Check both, and the route's timeout.",

@@ -30,6 +30,7 @@ import (
 
 	"smppbridge/bridge/internal/elements"
 	"smppbridge/bridge/internal/fault"
+	"smppbridge/bridge/internal/roots"
 )
 
 const (
@@ -52,7 +53,9 @@ type Config struct {
 	// ConnectTimeout limits DNS, TCP, the proxy's tunnel and TLS together (default: 15 s).
 	ConnectTimeout time.Duration
 	Now            func() time.Time // clock for write deadlines and the age of connections (default: time.Now)
-	TLS            *tls.Config      // optional
+	// TLS is optional. Without its RootCAs, the Client trusts the system's roots, and GlobalSign's
+	// R46 and E46 unless SSL_CERT_DIR is set.
+	TLS *tls.Config
 	// Dial makes the TCP connections (default: a net.Dialer).
 	Dial func(ctx context.Context, network, address string) (net.Conn, error)
 }
@@ -98,10 +101,19 @@ func New(cfg Config) *Client {
 		Proxy:                  http.ProxyURL(cfg.Proxy),
 		DialContext:            c.dialTCP,
 		OnProxyConnectResponse: checkTunnel,
-		TLSClientConfig:        cfg.TLS,
+		TLSClientConfig:        withRoots(cfg.TLS),
 		MaxResponseHeaderBytes: maxHeaderBytes,
 	}
 	return c
+}
+
+// withRoots returns a copy of an optional configuration, with the default for RootCAs.
+func withRoots(given *tls.Config) *tls.Config {
+	conf := cmp.Or(given.Clone(), new(tls.Config))
+	if conf.RootCAs == nil {
+		conf.RootCAs = roots.ForProviders()
+	}
+	return conf
 }
 
 // WriteBy returns the deadline for writing the request of a provider.Call with the given Before.

@@ -3,6 +3,7 @@ package httpcall
 import (
 	"context"
 	"crypto/tls"
+	"crypto/x509"
 	"io"
 	"net"
 	"net/http"
@@ -11,6 +12,8 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
+
+	"smppbridge/bridge/internal/roots"
 )
 
 func serve(t *testing.T, h http.HandlerFunc) *httptest.Server {
@@ -105,5 +108,23 @@ func TestHandshakeAlerts(t *testing.T) {
 func TestDefaultConnectTimeout(t *testing.T) {
 	if got := New(Config{}).cfg.ConnectTimeout; got != 15*time.Second {
 		t.Errorf("ConnectTimeout = %v, want 15s", got)
+	}
+}
+
+func TestRootsOfProvidersAreTheDefault(t *testing.T) {
+	t.Setenv("SSL_CERT_DIR", "")
+	own := x509.NewCertPool()
+	for name, tt := range map[string]struct {
+		conf *tls.Config
+		want *x509.CertPool
+	}{
+		"no configuration": {nil, roots.ForProviders()},
+		"no roots":         {&tls.Config{MinVersion: tls.VersionTLS13}, roots.ForProviders()},
+		"own roots":        {&tls.Config{RootCAs: own}, own},
+	} {
+		got := New(Config{TLS: tt.conf, Timeout: time.Minute}).transport.TLSClientConfig
+		if got == nil || !got.RootCAs.Equal(tt.want) {
+			t.Errorf("%s: the client has other roots", name)
+		}
 	}
 }
