@@ -156,12 +156,12 @@ func hasValues(content string, m *store.Message) bool {
 }
 
 var (
-	digitRun         = regexp.MustCompile(`\d+`)
+	number           = regexp.MustCompile(`\d+(?:[.,]\d+)*`) // such as 12 or 1,200.50
 	leadingSignature = regexp.MustCompile(`^(【.*?】|\[.*?\])`)
 )
 
 // hasOtherNumbers reports whether a text is the filled template, except for the numbers in its
-// values, such as 112 for 12. No other difference proves another message, because the provider's
+// values, such as 112 or 12.50 for 12. No other difference proves another message, because the provider's
 // wording can differ from the policy's, even next to a variable.
 func hasOtherNumbers(content string, t *policy.Template, params string) bool {
 	var values map[string]string
@@ -171,7 +171,11 @@ func hasOtherNumbers(content string, t *policy.Template, params string) bool {
 	quote := func(s string) string { return regexp.QuoteMeta(withoutSpaces(s)) }
 	var pairs []string
 	for name, value := range values {
-		pairs = append(pairs, quote("${"+name+"}"), digitRun.ReplaceAllLiteralString(quote(value), digitRun.String()))
+		between := number.Split(withoutSpaces(value), -1)
+		for i := range between {
+			between[i] = regexp.QuoteMeta(between[i])
+		}
+		pairs = append(pairs, quote("${"+name+"}"), strings.Join(between, number.String()))
 	}
 	withAnyNumbers, err := regexp.Compile("^" + strings.NewReplacer(pairs...).Replace(quote(t.Approved())) + "$")
 	if err != nil {
