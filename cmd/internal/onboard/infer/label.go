@@ -11,6 +11,9 @@ import (
 // leaves room for the rare ones.
 const trialTexts = 500
 
+// dominantPercent is the share of a draft's named texts from which a name dominates that draft.
+const dominantPercent = 90
+
 // A namedText is a text without a listed signature, divided into the names at its ends and the rest.
 type namedText struct {
 	text, body string
@@ -27,6 +30,7 @@ type namePlace struct {
 // findLabels returns the unlisted names that distinguish texts of the same wording, such as [故障] and
 // [恢复]. A draft is shared if two names each have at least minTexts of its texts, and a label has at
 // least half of its texts in shared drafts. One-time codes are exempt, because many senders word them alike.
+// A draft does not count as shared for a name that dominates it, so a few tests cannot hide a signature.
 func (s Signing) findLabels(texts []string) (map[string]bool, error) {
 	named := s.namedTexts(texts)
 	total := map[string]int{}
@@ -44,8 +48,11 @@ func (s Signing) findLabels(texts []string) (map[string]bool, error) {
 	}
 	shared := map[string]int{}
 	for _, counts := range places {
-		if isShared(counts) {
-			for name, n := range counts {
+		if !isShared(counts) {
+			continue
+		}
+		for name, n := range counts {
+			if !dominates(name, counts) {
 				shared[name] += n
 			}
 		}
@@ -127,4 +134,13 @@ func isShared(counts map[string]int) bool {
 		}
 	}
 	return frequent >= 2
+}
+
+// dominates reports whether a name has at least dominantPercent of the counted texts.
+func dominates(name string, counts map[string]int) bool {
+	all := 0
+	for _, n := range counts {
+		all += n
+	}
+	return 100*counts[name] >= dominantPercent*all
 }
