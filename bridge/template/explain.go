@@ -43,7 +43,10 @@ func (s *Set) Explain(text string, opts Options, n int) Explanation {
 		return e
 	}
 	r := s.read(text, opts.Allowed, 0)
-	if miss, _ := errors.AsType[*NoMatch](e.Err); miss == nil || miss.Reason != UnknownSignature {
+	switch miss, _ := errors.AsType[*NoMatch](e.Err); {
+	case e.Match != nil: // The template may have taken a name in brackets as text.
+		e.SignName = e.Match.SignName
+	case miss == nil || miss.Reason != UnknownSignature:
 		e.SignName, _ = s.signName(r, opts)
 	}
 	e.Body = r.body

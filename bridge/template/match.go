@@ -56,6 +56,9 @@ func (s *Set) Match(text string, opts Options) (Match, error) {
 // A name in brackets at either end of a text is ambiguous, as in "收款行（速通银行）". It can be the
 // signature or a part of the message. So match first searches without the name, and then with
 // it. The second result wins if its template is more specific and has brackets at the same end.
+//
+// The first signature in 【】 is tried as text only if nothing else matches. That keeps a template
+// such as "（青禾口腔）…" working after its brand has become a signature.
 func (s *Set) match(text string, opts Options, only *compiled) (Match, *NoMatch) {
 	r := s.read(text, opts.Allowed, 0)
 	m := search{set: s, allowed: opts.Allowed, only: only, best: int32(len(s.byRank)), refused: int32(len(s.byRank))}
@@ -63,6 +66,18 @@ func (s *Set) match(text string, opts Options, only *compiled) (Match, *NoMatch)
 	match, miss := m.run(r, opts)
 	for m.brackets = r.ambiguous; m.brackets != 0; m.brackets = (m.brackets - 1) & r.ambiguous {
 		if better, worse := m.run(s.read(text, opts.Allowed, m.brackets), opts); worse == nil {
+			match, miss = better, nil
+		}
+	}
+	if miss == nil || r.signed == 0 || miss.Reason == SignatureNotAllowed {
+		return match, miss
+	}
+	m.needsWords = true
+	for _, m.brackets = range [...]sides{r.signed, front | back} {
+		if s.bracketed&m.brackets != m.brackets {
+			continue
+		}
+		if better, worse := m.run(s.readKeeping(text, opts.Allowed, m.brackets, m.brackets), opts); worse == nil {
 			match, miss = better, nil
 		}
 	}
@@ -77,6 +92,9 @@ type search struct {
 	allowed  *Subset
 	only     *compiled // the template that the client named, or nil
 	brackets sides     // sides (front, back) at which a template must have a bracket
+	// needsWords is true while a signature in 【】 is read as text. A template without fixed
+	// words, such as "（${level}）${content}", would then take every signed text.
+	needsWords bool
 	// withOptOut is true while the normalized text still has its opt-out notice.
 	withOptOut bool
 
@@ -139,6 +157,9 @@ func (m *search) try(p *pattern) {
 		rank = m.only.rank
 	}
 	if rank < 0 || rank >= m.best || m.brackets != 0 && !p.hasBrackets(m.brackets) || m.withOptOut && !p.optOutVerb {
+		return
+	}
+	if m.needsWords && !p.hasWords() {
 		return
 	}
 	var (

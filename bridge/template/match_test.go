@@ -362,3 +362,48 @@ func TestSubsetKeepsThePriorityOfEqualTemplates(t *testing.T) {
 		t.Errorf("Match = %s, want template B", got)
 	}
 }
+
+// A brand that templates have as text keeps matching after it has become a signature.
+func TestSignatureAsTextAfterAMiss(t *testing.T) {
+	set := mustNew(t, []Template{
+		{Code: "FRONT", Text: "（青禾）验证码${a}。"}, {Code: "BACK", Text: "请到${a}就诊（青禾）"},
+		{Code: "BOTH", Text: "（青禾）欢迎${a}光临（远山）"}, {Code: "ANY_BRAND", Text: "（${brand}）报告${a}已出"},
+		{Code: "LABELLED", Text: "（青禾）订单${a}已发货"}, {Code: "OWN", Text: "订单${a}已发货"},
+		{Code: "SHORT", Text: "验证码${a}。", Vars: map[string]VarRule{"a": {Digits, 4, 4}}},
+		{Code: "NO_WORDS", Text: "（${level}）${content}"}, {Code: "STOP", Text: "（${level}）${content}。"},
+		{Code: "NOTICE", Text: "（${level}）${content}，拒收请回复R"},
+	}, "阿里云", "青禾", "远山")
+	for _, tt := range []struct {
+		text  string
+		signs []string // nil for all
+		want  string
+	}{
+		{"【青禾】验证码471150。", nil, `阿里云 FRONT {"a":"471150"}`},
+		{"请到二楼就诊【青禾】", nil, `阿里云 BACK {"a":"二楼"}`},
+		{"【青禾】验证码471150。【远山】", nil, `远山 FRONT {"a":"471150"}`},
+		{"【青禾】欢迎王伟光临【远山】", nil, `阿里云 BOTH {"a":"王伟"}`},
+		{"【远山】报告A1已出", nil, `阿里云 ANY_BRAND {"brand":"远山","a":"A1"}`},
+		// A match with the signature wins, even against a more specific template.
+		{"【青禾】订单A1已发货", nil, `青禾 OWN {"a":"A1"}`},
+		{"【远山】验证码471150。", nil, "variable_refused: template SHORT, variable a"},
+		// Punctuation and an opt-out notice are no fixed words.
+		{"【青禾】磁盘已满", nil, "no_template"},
+		{"【青禾】磁盘已满。", nil, "no_template"},
+		{"【青禾】磁盘已满，拒收请回复R", nil, "no_template"},
+		{"【青禾】验证码471150。", []string{"阿里云"}, "signature_not_allowed"},
+		{"【青禾】请到二楼就诊", []string{"青禾"}, "no_template"},
+		{"【青禾】报告A1已出", []string{"青禾"}, "no_template"},
+	} {
+		allowed, err := set.Subset(nil, tt.signs)
+		if err != nil {
+			t.Fatal(err)
+		}
+		opts := Options{Sign: "阿里云", Allowed: allowed}
+		if got := describe(set.Match(tt.text, opts)); got != tt.want {
+			t.Errorf("Match(%q) with the signatures %q = %s, want %s", tt.text, tt.signs, got, tt.want)
+		}
+		if e := set.Explain(tt.text, opts, 0); e.Match != nil && e.SignName != e.Match.SignName {
+			t.Errorf("Explain(%q) shows the signature %s, want %s", tt.text, e.SignName, e.Match.SignName)
+		}
+	}
+}

@@ -2,7 +2,9 @@ package template
 
 import (
 	"fmt"
+	"slices"
 	"strings"
+	"unicode"
 	"unicode/utf8"
 )
 
@@ -56,9 +58,19 @@ func (p *pattern) suffix() string {
 
 // hasBrackets reports whether the template has a bracket on every side that want selects
 // (front, back or both).
-func (p *pattern) hasBrackets(want sides) bool {
+func (p *pattern) hasBrackets(want sides) bool { return p.bracketed()&want == want }
+
+// bracketed returns the sides at which the template has a bracket.
+func (p *pattern) bracketed() sides {
 	literals := p.normal.literals
-	return (bracketSides(literals[0])&front|bracketSides(literals[len(p.rules)])&back)&want == want
+	return bracketSides(literals[0])&front | bracketSides(literals[len(p.rules)])&back
+}
+
+// hasWords reports whether the template has fixed words, apart from an opt-out notice.
+func (p *pattern) hasWords() bool {
+	return slices.ContainsFunc(p.normal.literals, func(literal string) bool {
+		return strings.ContainsFunc(literal, unicode.IsLetter)
+	})
 }
 
 // Set.split returns these special values in place of a variable index.

@@ -54,6 +54,7 @@ type strippedText struct {
 	sign      int32 // index in Set.signNames, or -1 for no signature
 	label     sides // sides where 【】 encloses an unknown name
 	ambiguous sides // sides where the removed name might belong to the template
+	signed    sides // the side of the first signature in 【】, if there is one
 }
 
 // read removes the signatures from both ends of a text. The first signature in 【】 becomes
@@ -64,11 +65,18 @@ type strippedText struct {
 // sides on which such names stay in the text. The first signature in 【】 is removed
 // regardless of this parameter.
 func (s *Set) read(text string, allowed *Subset, keep sides) strippedText {
+	return s.readKeeping(text, allowed, keep, 0)
+}
+
+// readKeeping is like read, but no name in 【】 is a signature on the sides keepAll, which must be
+// a part of keep.
+func (s *Set) readKeeping(text string, allowed *Subset, keep, keepAll sides) strippedText {
 	r := strippedText{body: trim(strings.TrimPrefix(text, "\uFEFF")), sign: -1}
 	for side := front; side <= back && r.sign < 0; side++ {
 		if name, rest, ok := signatureBrackets[0].cut(r.body, side); ok {
-			if n, known := s.signNumber(name); known {
+			if n, known := s.signNumber(name); known && keepAll&side == 0 {
 				r.sign, r.body = n, rest
+				r.signed = side
 			} else {
 				r.label |= side
 			}

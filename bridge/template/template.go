@@ -40,7 +40,8 @@ type Set struct {
 	limits [][]VarRule
 
 	anyCharacter, simplifiedOnly bool
-	optOutVerbs                  bool // true if pattern.optOutVerb is set for any template
+	optOutVerbs                  bool  // true if pattern.optOutVerb is set for any template
+	bracketed                    sides // the sides at which any template has a bracket
 }
 
 // compiled is a parsed template that is ready for matching.
@@ -126,6 +127,7 @@ func (s *Set) buildIndexes() {
 	for i, p := range exact {
 		p.normal = p.normalForm(work, s.sureOnly())
 		normal[i], s.optOutVerbs = p.normal, s.optOutVerbs || p.normal.optOutVerb
+		s.bracketed |= p.bracketed()
 	}
 	s.index, s.normalIndex = newIndex(exact), newIndex(normal)
 	s.words = sync.OnceValue(func() *wordIndex { return newWordIndex(exact) })
