@@ -77,6 +77,7 @@ func New(cfg Config) *Console {
 	c.addAssets()
 	c.addPages()
 	c.addFormPages()
+	c.addUserPages()
 	return c
 }
 

@@ -78,7 +78,7 @@ func (r *request) navigation() (links []navLink) {
 	if r.caller.Role == adminapi.None {
 		return nil
 	}
-	for _, section := range []string{"", "messages", "statistics", "accounts", "templates", "move", "routes", "nodes", "policy", "audit"} {
+	for _, section := range []string{"", "messages", "statistics", "accounts", "templates", "move", "routes", "nodes", "policy", "users", "audit"} {
 		if r.mayOpen("/" + section) {
 			links = append(links, navLink{Name: cmp.Or(section, "overview"), URL: "/" + section, Current: section == r.section()})
 		}
