@@ -29,7 +29,7 @@ type node struct {
 
 // startNode runs a node until the test ends. The flags override the default addresses.
 func startNode(t *testing.T, data string, flags ...string) *node {
-	args := append([]string{"--data", data, "--api=", "--callback", anyPort, "--sim", anyPort}, flags...)
+	args := append([]string{"--data", data, "--api", anyPort, "--callback", anyPort, "--sim", anyPort}, flags...)
 	daemontest.AvoidMidnight(t)
 	d, err := daemontest.StartDev(t.Context(), filepath.Join(*bin, "smppbridged"), args...)
 	must(t, err)

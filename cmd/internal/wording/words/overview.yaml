@@ -14,6 +14,12 @@ overview.all_accounts: ["All {1} accounts", "全部 {1} 个账号"]
 overview.all_accounts.one: ["List of accounts", "账号列表"]
 overview.all_routes: ["All {1} routes", "全部 {1} 个通道"]
 
+closed_port.state: ["port closed", "端口未开启"]
+closed_port.api: ["The account {1} cannot connect over HTTP, because this node's HTTP API is off", "本节点未开启 HTTP 接口，账号 {1} 无法通过 HTTP 接入"]
+closed_port.cmpp: ["The account {1} cannot connect, because this node's CMPP port is closed", "本节点未开启 CMPP 端口，账号 {1} 无法接入"]
+closed_port.how: ["Run on the node: sudo smppctl config open {1}", "请在节点上运行：sudo smppctl config open {1}"]
+closed_port.open: ["Open the port", "开启端口"]
+
 # The lines below a verdict. Each word follows the name of its check.
 check.problems: ["{1} problems", "{1} 个问题"]
 check.problems.one: ["1 problem", "1 个问题"]

@@ -39,6 +39,8 @@ type accountView struct {
 	OldSessions       int    // the number of sessions that use an old password
 	OldUse            string // says when that password was last used
 	Unpriced          string // the classes that the budget does not count
+
+	closedPort string // see Config.ClosedPorts
 }
 
 // otherReasons continues an account's table of reasons. Its rows do not depend on the chosen period.
@@ -74,6 +76,7 @@ func accountPage(r *request) error {
 	v.Traffic = r.traffic(when, journal.Filter{Account: id})
 	v.Traffic.markFigures(problems.about(adminapi.KindAccount, id))
 	v.Client = newClientView(r, id)
+	v.closedPort = r.closedPorts()[id]
 	v.Traffic.Others = v.otherReasons(r)
 	v.Pause = newPausePanel(r, policy.PauseAccount, id, a.Pause)
 	v.Cancel = cancelPanel(r, a)

@@ -32,7 +32,7 @@ func (v *accountView) judge(r *request, all problemList) {
 		v.Verdict.Panel.Primary = true
 	}
 	v.Verdict.Checks = []verdictCheck{
-		own.check(r, topicConnection, connectionCheck(r, v.Account)),
+		own.check(r, topicConnection, v.connectionCheck(r)),
 		own.check(r, topicTemplates, v.templatesCheck(r, others)),
 		own.check(r, topicLimits, v.limitsCheck(r)),
 		own.check(r, topicReceipts, receiptsCheck(r, v.Account)),
@@ -43,6 +43,8 @@ func (v *accountView) withoutTrouble(r *request, own trouble, others problemList
 	a := v.Account
 	turnedAway := v.lastTurnedAway()
 	switch reason := usedUpLimit(a.Blocked); {
+	case v.closedPort != "":
+		answer = r.closedPortVerdict(a.SystemID, v.closedPort)
 	case reason != "":
 		answer = r.usedUpVerdict(a.SystemID, reason)
 	case len(others.Rows) > 0:
@@ -121,8 +123,10 @@ func (t trouble) check(r *request, about topic, facts verdictCheck) verdictCheck
 	return facts
 }
 
-func connectionCheck(r *request, a *accounts.Account) verdictCheck {
-	switch {
+func (v *accountView) connectionCheck(r *request) verdictCheck {
+	switch a := v.Account; {
+	case v.closedPort != "":
+		return verdictCheck{State: stateNeedsYou, Word: r.t("closed_port.state"), URL: "#client"}
 	case a.Bound > 0:
 		return verdictCheck{State: stateFine, Word: r.t("check.sessions", a.Bound), URL: "#sessions"}
 	case a.HTTP:

@@ -32,6 +32,9 @@ func accountsPage(r *request) (err error) {
 	v.addConnections(r)
 	t.exists = v.has
 	v.Verdict, v.Problems = t.worst(r)
+	if v.Verdict.Sentence == "" && len(v.closedPorts) > 0 {
+		v.Verdict = r.firstClosedPortVerdict(v.closedPorts)
+	}
 	return r.render(page{Template: "accounts.html", Title: r.t("nav.accounts"), Refresh: everyMinute, View: v})
 }
 
@@ -43,6 +46,8 @@ type accountsTable struct {
 	Detailed     bool                   // the table has the columns of the page Accounts
 	Unanswered   []gather.Unanswered
 	RefusedSince time.Time
+
+	closedPorts map[string]string // by account
 }
 
 // An accountRow has the cells that a rankedRow lacks.
@@ -85,6 +90,7 @@ func (table *accountsTable) fill(r *request, t trouble, period journal.Filter, r
 	table.Unanswered, table.RefusedSince = report.Unanswered, report.RefusedSince
 	table.Accounts, table.Worst = map[string]*accountRow{}, stateNeedsYou
 	states := newAccountStates(r, t)
+	table.closedPorts = states.closedPorts
 	for _, a := range report.Accounts {
 		row := &accountRow{UsedUp: usedUpLimit(a.Blocked), Outbox: a.Outbox, Connections: connections{HTTP: a.HTTP}}
 		ranked := &rankedRow{Name: a.SystemID, Refused: a.Refused}
@@ -121,10 +127,12 @@ type accountStates struct {
 	problems map[string]*problemRow    // each account's worst
 	lost     map[string]refusals.Group // each account's largest
 	moving   []string
+
+	closedPorts map[string]string
 }
 
 func newAccountStates(r *request, t trouble) accountStates {
-	s := accountStates{t, map[string]*problemRow{}, map[string]refusals.Group{}, r.movingAccounts()}
+	s := accountStates{t, map[string]*problemRow{}, map[string]refusals.Group{}, r.movingAccounts(), r.closedPorts()}
 	for _, p := range slices.Backward(t.problems.Rows) {
 		if p.Kind == adminapi.KindAccount {
 			s.problems[p.Object] = &p
@@ -149,6 +157,8 @@ func (s accountStates) of(r *request, a accountSummary) (state, string) {
 		return problem.State(), s.trouble.refine(r, *problem).Cure.word("problems." + problem.Severity)
 	case hasLost:
 		return stateLost, s.trouble.cureOf(r, lost).word("trouble.refused")
+	case s.closedPorts[a.SystemID] != "":
+		return stateNeedsYou, "closed_port.state"
 	case usedUpLimit(a.Blocked) != "":
 		return stateNeedsYou, "trouble.limits"
 	case a.DryRun:

@@ -42,6 +42,11 @@ type Config struct {
 	Currency func() string
 	// RoutesWithoutQPS returns the SMPP routes that do not set qps. It may be nil.
 	RoutesWithoutQPS func() []string
+	// ClosedPorts maps the accounts that need a port which is closed on this node to "api" or "cmpp".
+	// It may be nil.
+	ClosedPorts func() map[string]string
+	// IsNew reports whether the cluster has accepted only a few messages. It may be nil.
+	IsNew func() bool
 }
 
 // A Console serves the web interface of one node.

@@ -5,12 +5,9 @@ import (
 
 	"smppbridge/bridge/ref"
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/smppbridged/internal/newcluster"
 	"smppbridge/store/journal"
 )
-
-// A cluster is new until it has accepted this many messages. After that, its operator may have
-// good reasons to leave a step out.
-const newUntil = 100
 
 // firstSteps is the data for the HTML template "first-steps".
 type firstSteps struct {
@@ -32,12 +29,16 @@ func (v firstSteps) next() firstStep {
 // firstSteps returns nothing if the node cannot answer, because Overview then has worse to report.
 func (r *request) firstSteps() (v firstSteps) {
 	status, err := adminapi.GetStatus.Call(r.Context(), shared{r, statusInterval}, adminapi.Empty{}, nil)
-	if err != nil || status.Store.NextNumber > newUntil {
+	if err != nil {
+		return v
+	}
+	// The operator of an established cluster may have good reasons to leave a step out.
+	if isNew := r.console.cfg.IsNew; isNew == nil || !isNew() {
 		return v
 	}
 	// The journal can be older than the cluster. It also shows the clients that are not bound now.
 	// Without it, the status must do.
-	all := journal.Query{Filter: journal.Filter{Since: allDays}, Limit: newUntil}
+	all := journal.Query{Filter: journal.Filter{Since: allDays}, Limit: newcluster.Limit}
 	found, _ := adminapi.FindMessages.Call(r.Context(), shared{r, statusInterval}, all, nil)
 	if found.Next != "" {
 		return v

@@ -87,6 +87,8 @@ func (v *overviewView) withoutTrouble(r *request, t trouble) (answer verdict) {
 	case v.Routes.Working < v.Routes.Total:
 		answer = v.Routes.answer(r)
 		r.suggest(&answer, "cure.routes", "/routes")
+	case len(v.Accounts.closedPorts) > 0:
+		answer = r.firstClosedPortVerdict(v.Accounts.closedPorts)
 	case usedUp >= 0:
 		account := v.Accounts.Rows[usedUp].Name
 		answer = r.usedUpVerdict(account, v.Accounts.Accounts[account].UsedUp)

@@ -40,6 +40,7 @@ type site struct {
 	language string            // default: English
 
 	withoutQPS []string // see Config.RoutesWithoutQPS
+	isNew      bool     // see Config.IsNew
 }
 
 // open returns the HTML of Overview, of the list of accounts, of the account's page, or of one of otherPages.
@@ -51,7 +52,6 @@ func (s site) open(t *testing.T, path string) string {
 		"/v1/problems": encoded(t, s.problems), "/v1/messages/refused/count": encoded(t, s.refused),
 		"/v1/accounts/a/client": `{"templates":[{"code":"T"}]}`,
 		"/v1/messages/count":    `{"total":{"accepted":1}}`,
-		"/v1/status":            `{"store":{"NextNumber":1000}}`,
 		"/v1/cluster":           `{"members":[{"node":"n1","voter":true}]}`,
 		"/v1/routes":            `{"routes":[{"route":"r","circuit":"closed"}]}`,
 	}
@@ -61,6 +61,7 @@ func (s site) open(t *testing.T, path string) string {
 	r, out := requestWith(t, "", answers, http.StatusServiceUnavailable)
 	r.Method, r.URL.Path = http.MethodGet, path
 	r.console.cfg.RoutesWithoutQPS = func() []string { return s.withoutQPS }
+	r.console.cfg.IsNew = func() bool { return s.isNew }
 	r.words = wording.ForConsole()[cmp.Or(s.language, wording.English)]
 	if r.caller = s.user; s.user.Role == adminapi.None {
 		r.caller = operator
@@ -215,9 +216,9 @@ func TestVerdicts(t *testing.T) {
 		{"healthy", "/accounts/a", site{}, []string{"verdict ok", "has no problem", "!btn"}},
 		{"healthy for a viewer", "/", site{user: viewer}, []string{"All is well", "!btn", "!Ask"}},
 		{"healthy for a limited user", "/", site{user: limitedOperator}, []string{"Your accounts", "!All is well"}},
-		{"first steps", "/", site{answers: answer("/v1/status", "{}")}, []string{"5 steps remain", `href="/test"`}},
-		{"first steps of a viewer", "/", site{answers: answer("/v1/status", "{}"), user: viewer}, []string{askRole, "!btn"}},
-		{"refusals on a new node", "/", site{answers: answer("/v1/status", "{}"), refused: refusalsOf("bad_number")}, []string{"201 submits"}},
+		{"first steps", "/", site{isNew: true}, []string{"5 steps remain", `href="/test"`}},
+		{"first steps of a viewer", "/", site{isNew: true, user: viewer}, []string{askRole, "!btn"}},
+		{"refusals on a new node", "/", site{isNew: true, refused: refusalsOf("bad_number")}, []string{"201 submits"}},
 
 		{"one reason", "/ /accounts /accounts/a", site{refused: refusalsOf("no_template")}, []string{">201 submits", "Account a: No template", "/accounts/a/texts"}},
 		{"two reasons", "/", site{refused: refusalsOf("daily_quota", "bad_number", "rate")}, []string{">202 submits", "201 of them", "/accounts/a/settings"}},

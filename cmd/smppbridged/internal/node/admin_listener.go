@@ -18,6 +18,8 @@ import (
 	"smppbridge/cmd/smppbridged/internal/admin"
 	"smppbridge/cmd/smppbridged/internal/console"
 	"smppbridge/cmd/smppbridged/internal/httpserver"
+	"smppbridge/cmd/smppbridged/internal/newcluster"
+	"smppbridge/cmd/smppbridged/internal/policychange"
 	"smppbridge/configs/certs"
 	"smppbridge/smpp"
 )
@@ -43,6 +45,8 @@ func (n *Node) startAdmin(context.Context) error {
 		Node: n.opts.NodeID, Version: buildinfo.Version(), Log: n.log, Now: time.Now,
 		Currency:         func() string { return a.api.Policy().Currency },
 		RoutesWithoutQPS: func() []string { return policytext.RoutesWithoutQPS(a.api.Policy(), n.Store.Policy().Doc) },
+		ClosedPorts:      func() map[string]string { return policychange.ClosedPortsByAccount(&n.opts.Node, a.api.Policy()) },
+		IsNew:            func() bool { return newcluster.Is(n.Store) },
 	})
 	handler := admin.GuardHosts(cfg, a.explainWrongPort(pages.Wrap(mux, a.guard.Wrap(mux, mux))), pages.RefuseOtherSite())
 	a.server = n.newHTTPServer("admin", handler)

@@ -46,6 +46,7 @@ import (
 	"smppbridge/cmd/smppbridged/internal/drain"
 	"smppbridge/cmd/smppbridged/internal/fitness"
 	"smppbridge/cmd/smppbridged/internal/loglevel"
+	"smppbridge/cmd/smppbridged/internal/newcluster"
 	"smppbridge/cmd/smppbridged/internal/notify"
 	"smppbridge/cmd/smppbridged/internal/policychange"
 	"smppbridge/cmd/smppbridged/internal/problems"
@@ -295,13 +296,14 @@ func (n *Node) startBridge(start context.Context) error {
 	trials := NewTrialMonitor(n)
 	n.Registry.MustRegister(trials.Metric())
 	reconcile := func(ctx context.Context) error { return n.reconciler.Run(ctx) } // n.reconciler is set below
+	skips := &newcluster.Recorder{Store: n.Store, Cluster: n.Cluster, Log: n.log}
 	cfg := bridge.Config{
 		NodeID:  n.opts.NodeID,
 		Cluster: n.Cluster,
 		Store:   n.Store,
 		Sender:  n.kinds, QuerierOf: n.kinds.QuerierOf,
 		Catalog: n.kinds, AskEarly: true,
-		Leading: []func(context.Context) error{n.leadKinds, reconcile, trials.Run, newNotifier(n).Lead, n.fitness.Lead, n.problems.Lead},
+		Leading: []func(context.Context) error{n.leadKinds, reconcile, trials.Run, newNotifier(n).Lead, n.fitness.Lead, n.problems.Lead, skips.Lead},
 		Session: smpp.Options{
 			EnquireLink:     n.opts.SMPP.EnquireLink.Std(),
 			ResponseTimeout: n.opts.SMPP.ResponseTimeout.Std(),
@@ -321,8 +323,11 @@ func (n *Node) startBridge(start context.Context) error {
 		Registerer: n.Registry,
 		Now:        n.Cluster.Now, // the clock that also timestamps the Raft log
 
-		BeforeLeading: n.fitness.BeforeLeading,
-		DialWebhook:   n.opts.Host.Dial,
+		BeforeLeading: func(ctx context.Context) {
+			n.fitness.BeforeLeading(ctx)
+			skips.BeforeLeading()
+		},
+		DialWebhook: n.opts.Host.Dial,
 	}
 	b, err := bridge.New(adjusted(cfg, n.opts.Host.Bridge))
 	if err != nil {

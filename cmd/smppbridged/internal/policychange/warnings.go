@@ -69,6 +69,21 @@ func usesHTTP(a configs.Account) bool {
 
 func usesCMPP(a configs.Account) bool { return a.Protocol == configs.ProtocolCMPP }
 
+// ClosedPortsByAccount maps each account that needs a listener which the node lacks to that
+// listener's section in the configuration: "api" or "cmpp".
+func ClosedPortsByAccount(node *configs.Node, p *configs.Policy) map[string]string {
+	ports := map[string]string{}
+	for _, a := range p.Accounts {
+		switch {
+		case node.CMPP.Listen == "" && usesCMPP(a):
+			ports[a.SystemID] = "cmpp"
+		case node.API.Listen == "" && usesHTTP(a):
+			ports[a.SystemID] = "api"
+		}
+	}
+	return ports
+}
+
 // closedPorts returns the lines of the configuration that open the listeners which further accounts need.
 func closedPorts(node *configs.Node, old, next *configs.Policy) map[string]string {
 	gains := func(uses func(configs.Account) bool) bool {

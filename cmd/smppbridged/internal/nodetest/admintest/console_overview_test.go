@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/smppbridged/internal/node"
 	. "smppbridge/cmd/smppbridged/internal/nodetest"
 	"smppbridge/smpp"
 	"smppbridge/store"
@@ -50,6 +51,72 @@ func TestConsoleListsTheFirstStepsUntil100Messages(t *testing.T) {
 		newest.Shows("101 messages", "101 waiting or sent", "/messages/export.csv?account=test", "!/messages/0000000001")
 		guest.Browse(200, newest.Submatch(`href="([^"]*after=[^"]*)"`)).Shows("/messages/0000000001")
 	})
+}
+
+// A restart after an idle minute skips message numbers. The journal is off, so it cannot count.
+func TestFirstStepsSurviveRestartsUntil100Messages(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		s := StartSystem(t, func(o *node.Options) { o.Journal.Enabled = false })
+		sendAndRestart := func(messages int) BrowsedPage {
+			c := s.Bind("test", smpp.Transmitter)
+			for range messages {
+				c.MustSubmit(Phone, "hello")
+			}
+			s.HangUp()
+			time.Sleep(2 * time.Minute)
+			last := s.Store.LastNumber()
+			s.Restart()
+			s.Eventually("numbers are skipped", func() bool { return s.Store.LastNumber() > last })
+			time.Sleep(time.Second)
+			return UserAt(t, s.HTTPAddr.String()).Browse(200, "/")
+		}
+		sendAndRestart(1).Shows("Add the first user</a>", "Send a test</b>")
+		sendAndRestart(98).Shows("Add the first user</a>")
+		sendAndRestart(1).Shows("!Add the first user")
+	})
+}
+
+func TestFirstStepsDoNotReturnAfterASkipOfAnOlderRelease(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		s := StartSystem(t)
+		s.Bind("test", smpp.Transmitter).MustSubmit(Phone, "hello")
+		s.HangUp()
+		time.Sleep(2 * time.Minute)
+		_, err := s.Cluster.Propose(t.Context(), &store.Skip{})
+		Want(t, "error of Propose", err, nil)
+		time.Sleep(2 * time.Minute)
+		s.Restart()
+		time.Sleep(5 * time.Second)
+		UserAt(t, s.HTTPAddr.String()).Browse(200, "/").Shows("!Add the first user")
+		Want(t, "records of skipped numbers", s.Store.RecordCount("skipped-numbers"), 0)
+	})
+}
+
+func TestConsoleNamesAnAccountWhosePortIsClosed(t *testing.T) {
+	for protocol, port := range map[string]string{"http": "api", "cmpp": "cmpp"} {
+		t.Run(protocol, func(t *testing.T) {
+			InFakeTime(t, func(t *testing.T) {
+				s := startSiteWithAnAdmin(t)
+				s.Root.Expect(200, `POST /v1/accounts {"account":"900001","protocol":"`+protocol+`"}`)
+				all := s.User("all", "view")
+				pages := []string{"/", "/accounts", "/accounts/900001"}
+				for _, path := range pages {
+					verdictShows(s.System, all, path, "900001 cannot connect").Shows("smppctl config open "+port, "port closed", "!are fine")
+				}
+				all.Browse(200, "/").Shows("1 needs attention")
+				all.Browse(200, "/accounts/test").Shows("!port closed")
+				s.User("own", "view", "900001").Browse(200, "/").Shows("900001 cannot connect", "Ask the gateway", "!config open")
+				s.User("other", "view", "test").Browse(200, "/").Shows("!900001")
+
+				listen := map[string]*string{"api": &s.Opts.API.Listen, "cmpp": &s.Opts.CMPP.Listen}[port]
+				*listen = "127.0.0.1:0"
+				s.Restart()
+				for _, path := range pages {
+					RootOf(s.System).Browse(200, path).Shows("!port closed", "!cannot connect")
+				}
+			})
+		})
+	}
 }
 
 func TestFirstStepsHaveTheChatGroupAndABackup(t *testing.T) {
