@@ -98,7 +98,7 @@ func NewExport[T any](out io.Writer, f Format, columns []Column[T]) *Export[T] {
 	case FormatCSV:
 		e.out.WriteString(spreadsheet.BOM + spreadsheet.Line(names))
 	case FormatTable:
-		e.table.Rows = [][]string{strings.Split(strings.ToUpper(strings.Join(names, "\t")), "\t")}
+		e.table.Header(strings.Split(strings.ToUpper(strings.Join(names, "\t")), "\t"))
 	}
 	return e
 }

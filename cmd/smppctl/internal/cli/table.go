@@ -27,6 +27,10 @@ type Table struct {
 	Words  *wording.Language // translates the formats; nil means English
 	screen io.Writer         // the writer behind Out, whose encoding decides the widths
 	widths []int             // the least widths of the columns, for a table that is written in several parts
+
+	headers    []int    // the indexes of the rows that name the columns
+	header     []string // the last written header since the last heading; it also serves later parts
+	hasStacked bool     // whether a stacked record was written since the last heading
 }
 
 // NewTable returns a table whose rows stay English.
@@ -36,7 +40,7 @@ func NewTable(out io.Writer) *Table { return &Table{Out: out, screen: unescaped(
 // arguments are escaped.
 //
 // A row with only one cell is a heading. Column widths are calculated separately for the rows
-// below each heading.
+// below each heading. A format in upper case, such as "NAME\tROLE", is a header: see [Table.Header].
 func (t *Table) Rowf(format string, args ...any) {
 	escaped := make([]any, len(args))
 	for i, arg := range args {
@@ -46,30 +50,61 @@ func (t *Table) Rowf(format string, args ...any) {
 		}
 	}
 	row := strings.Split(cmp.Or(t.Words, wording.Languages()[English]).Sprintf(format, escaped...), "\t")
-	t.Rows = append(t.Rows, row)
+	if isHeaderFormat(format) {
+		t.Header(row)
+	} else {
+		t.Rows = append(t.Rows, row)
+	}
 }
 
-// Flush writes the rows. On a terminal, a cell wraps at the right edge, and the columns that have
-// no room continue on the next line.
+// Header adds a row that names the columns of the rows below it.
+func (t *Table) Header(names []string) {
+	t.headers = append(t.headers, len(t.Rows))
+	t.Rows = append(t.Rows, names)
+}
+
+// Flush writes the rows. On a terminal, the last cell wraps at the right edge. If the columns do not
+// fit, the rows below a header are stacked, with a line for each cell. Without a header, the columns
+// that have no room continue on the next line.
 func (t *Table) Flush() error {
 	w := bufio.NewWriter(t.Out) // write errors are reported by w.Flush
 	limit := t.limit()
 	var starts []int
+	var fits bool
 	for i, row := range t.Rows {
 		if i == 0 || len(t.Rows[i-1]) == 1 {
-			starts = t.columnStarts(t.Rows[i:], limit)
+			starts, fits = t.columnStarts(t.Rows[i:], limit)
 		}
-		w.WriteString(t.formatRow(row, starts, limit))
+		isHeader := slices.Contains(t.headers, i)
+		if isHeader {
+			t.header = row
+		} else if len(row) == 1 {
+			t.header = nil
+			t.hasStacked = false
+		}
+		stacks := t.header != nil && (!fits || t.hasStacked)
+		switch {
+		case !stacks:
+			w.WriteString(t.formatRow(row, starts, limit))
+		case !isHeader:
+			w.WriteString(t.formatStacked(row, limit))
+		case t.endsAt(i): // The header of an empty table shows that the command has worked.
+			w.WriteString(t.formatRow(row, starts, limit))
+		}
 	}
-	t.Rows = nil
+	t.Rows, t.headers = nil, nil
 	return w.Flush()
 }
+
+// endsAt reports whether row i is the last one, or the last one before a heading.
+func (t *Table) endsAt(i int) bool { return i+1 == len(t.Rows) || len(t.Rows[i+1]) == 1 }
 
 // limit returns the maximum width of a line.
 func (t *Table) limit() int { return cmp.Or(terminalWidth(t.screen), math.MaxInt) }
 
-// columnStarts returns the position of each column for the rows before the next heading.
-func (t *Table) columnStarts(rows [][]string, limit int) []int {
+// columnStarts returns the position of each column for the rows before the next heading, and
+// whether all columns fit on one line.
+func (t *Table) columnStarts(rows [][]string, limit int) (starts []int, fits bool) {
 	widths := t.columnWidths(rows)
 	needs := make([]int, len(widths)+1)
 	for _, row := range rows {
@@ -80,15 +115,16 @@ func (t *Table) columnStarts(rows [][]string, limit int) []int {
 			needs[column] = max(needs[column], min(t.width(cell), minRoom))
 		}
 	}
-	starts := []int{0}
+	starts, fits = []int{0}, true
 	for column, width := range widths {
 		next := starts[column] + width + columnGap
 		if next+needs[column+1] > limit {
 			next = foldIndent
+			fits = false
 		}
 		starts = append(starts, next)
 	}
-	return starts
+	return starts, fits
 }
 
 // formatRow returns the lines of one row.

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"net/url"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -77,7 +78,7 @@ func printUncertain(out io.Writer, words *wording.Language, a *adminapi.Uncertai
 	table := cli.NewTableIn(out, words)
 	zone, suffix := cli.TableZone(out)
 	queryColumns := cli.TextOrPiped(out, words, words.Sprintf("NEXT_QUERY\tIF_NOT_FOUND\tBATCH_SIZE"), "ASKED\tTHEN\tCALL")
-	table.Rowf(words.Sprintf("MESSAGE_ID\tACCOUNT\tPHONE\tCLASS\tROUTE\tSINCE%s", suffix) + "\t" + queryColumns)
+	table.Header(strings.Split(words.Sprintf("MESSAGE_ID\tACCOUNT\tPHONE\tCLASS\tROUTE\tSINCE%s", suffix)+"\t"+queryColumns, "\t"))
 	for i := range a.Messages {
 		m := &a.Messages[i]
 		table.Rowf("%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%d", m.MessageID, m.SystemID, m.Phone, cmp.Or(words.ClassName(m.Class), "-"), cmp.Or(m.Route, "-"),

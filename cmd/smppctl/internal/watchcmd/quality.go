@@ -19,7 +19,7 @@ func printDecisions(out io.Writer, words *wording.Language, heading string, deci
 	table := cli.NewTable(out)
 	table.Rowf("")
 	table.Rowf("%s", heading)
-	table.Rows = append(table.Rows, strings.Split(words.Text("quality.columns"), "\t"))
+	table.Header(strings.Split(words.Text("quality.columns"), "\t"))
 	for _, d := range decisions {
 		measured := words.Text("quality.measured", fmt.Sprint(d.Minutes), cli.InChina(d.Since).Format("15:04"))
 		for _, s := range d.Shares {
