@@ -3,6 +3,7 @@ package audit
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"net/http"
 	"net/url"
 	"reflect"
@@ -136,6 +137,10 @@ func show(key string, value any) string {
 			return phones(v...)
 		}
 		value = strings.Join(v, ",")
+	case map[string]string:
+		value = listEntries(v)
+	case map[string]bool:
+		value = listEntries(v)
 	case string:
 		switch key {
 		case "phone", "number":
@@ -149,6 +154,15 @@ func show(key string, value any) string {
 		}
 	}
 	return maskField(key, fmt.Sprint(value))
+}
+
+// listEntries formats a map like [adminapi.Settings], for example "notice:0.04;otp:0.045".
+func listEntries[V any](m map[string]V) string {
+	var entries []string
+	for _, key := range slices.Sorted(maps.Keys(m)) {
+		entries = append(entries, fmt.Sprintf("%s:%v", key, m[key]))
+	}
+	return strings.Join(entries, ";")
 }
 
 // longDigits matches seven or more digits, and captures the last four.

@@ -51,6 +51,9 @@ func TestEachFieldIsRecordedOrExcused(t *testing.T) {
 		}
 		check := func(name string, e adminapi.AuditEntry) {
 			recorded, excuse := e != entry("", nil), excused[op.ID+" "+name]
+			if strings.ContainsAny(e.Target, "[{") {
+				t.Errorf("%s %q: the target has Go's notation: %s", op.ID, name, e.Target)
+			}
 			if excuse != "" {
 				used++
 			}
@@ -101,5 +104,14 @@ func TestValuesCannotHideOrImitateFields(t *testing.T) {
 	got := readRequest(r, adminapi.FindMessages.Spec, req).target()
 	if !strings.HasPrefix(got, `account="a now=true" slower=0s0s`) || !strings.HasSuffix(got, "… unmasked=true") || len(got) > maxField {
 		t.Errorf("target = %q, want at most %d bytes with a quoted account and all three fields", got, maxField)
+	}
+}
+
+func TestMapsAreListed(t *testing.T) {
+	t.Parallel()
+	change := adminapi.PriceChange{Prices: map[string]string{"otp": "0.045", "notice": "", "typo": "13900139000"}}
+	got := readRequest(httptest.NewRequest(http.MethodPost, "/", nil), adminapi.SetPrices.Spec, change).target()
+	if want := "prices=notice:;otp:0.045;typo:139****9000"; got != want {
+		t.Errorf("target = %q, want %q", got, want)
 	}
 }
