@@ -150,6 +150,9 @@ func (n *Node) serveHTTP(name, listen string, srv *http.Server, others ...*http.
 		return nil, err
 	}
 	if srv.TLSConfig != nil {
+		if srv == n.admin.server {
+			l = httpserver.ExplainPlainHTTP(l)
+		}
 		l = tls.NewListener(l, srv.TLSConfig)
 	}
 	go func() { // This goroutine exits when srv.Shutdown is called.
