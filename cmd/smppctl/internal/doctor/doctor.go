@@ -43,6 +43,8 @@ type Finding struct {
 	Result string `json:"result"`
 	Text   string `json:"text"`
 	Advice string `json:"advice,omitempty"` // what the operator should do about a warning or failure
+	// IsNote marks an OK finding that states a fact without approving it. Terminals label it neutrally.
+	IsNote bool `json:"-"`
 }
 
 // Options describes the node and its machine.
@@ -87,7 +89,12 @@ type report struct{ findings []Finding }
 func (r *report) ok(check, text string) { r.add(OK, check, text, "") }
 
 func (r *report) add(result, check, text, advice string) {
-	r.findings = append(r.findings, Finding{check, result, text, advice})
+	r.findings = append(r.findings, Finding{Check: check, Result: result, Text: text, Advice: advice})
+}
+
+// inform adds a finding that is neither a success nor a fault.
+func (r *report) inform(check, text string) {
+	r.findings = append(r.findings, Finding{Check: check, Result: OK, Text: text, IsNote: true})
 }
 
 func (r *report) failed() bool {
@@ -138,15 +145,24 @@ func Run(ctx context.Context, o Options) []Finding {
 	if d.cfg.Notify.URLFile == "" {
 		d.add(Warn, "notify", d.text("doctor.nobody_told"), d.text("doctor.nobody_told.advice"))
 	}
-	if d.backups != nil {
-		d.ok("backup", d.words().LastBackup(*d.backups))
-	}
+	d.checkBackup()
 	keys := d.checkSecrets()
 	d.compareKeys()
 	if !d.Offline {
 		d.checkEndpoints(ctx, endpoints, keys)
 	}
 	return d.findings
+}
+
+// checkBackup reports the last backup. Having none is no fault, because a site may make its own.
+func (d *doctor) checkBackup() {
+	switch {
+	case d.backups == nil:
+	case d.backups.Last.IsZero():
+		d.inform("backup", d.words().LastBackup(*d.backups))
+	default:
+		d.ok("backup", d.words().LastBackup(*d.backups))
+	}
 }
 
 // adminClient returns a client for the configured node. The client prefers the node's Unix
@@ -189,7 +205,7 @@ func (d *doctor) checkNode(ctx context.Context) {
 	advice := d.sprintf("Run `smppctl cluster status`, and read the log: journalctl -u smppbridged")
 	switch {
 	case d.running.DataDir == "":
-		d.ok("node", d.sprintf("no node answers at %s; checking whether one can start", node.Addr))
+		d.inform("node", d.sprintf("no node answers at %s; checking whether one can start", node.Addr))
 	case d.running.DataDir != d.cfg.DataDir:
 		d.add(Fail, "node", d.sprintf("the node at %s uses another data_dir, %s", node.Addr, d.running.DataDir), d.sprintf("Stop that node, or give this node other ports."))
 		d.running, d.sources, d.backups = adminapi.Setup{}, nil, nil

@@ -132,7 +132,7 @@ func (d *doctor) checkCertificates() {
 		d.reportCertificates("cluster.tls", set, err)
 	}
 	if len(d.findings) == before {
-		d.ok("certificates", d.sprintf("no listener uses TLS"))
+		d.inform("certificates", d.sprintf("no listener uses TLS"))
 	}
 }
 

@@ -95,9 +95,9 @@ func (d *doctor) checkReports() {
 		case source == outcome.ReportsAsked && (hasQueue || r.Tencent.Pull):
 			d.add(Warn, "reports", asked, d.sprintf("Set the URL for reports in the provider's console."))
 		case source == outcome.ReportsAsked && r.Kind != configs.KindDysmsapi:
-			d.ok("reports", d.sprintf("route %s: reports come only by asking; pushes are faster, and need the URL for reports in the provider's console", r.Name))
+			d.inform("reports", d.sprintf("route %s: reports come only by asking; pushes are faster, and need the URL for reports in the provider's console", r.Name))
 		case source != outcome.ReportsPushed && r.Kind == configs.KindDysmsapi && !hasQueue:
-			d.ok("reports", d.sprintf("route %s: without pushes, reports come only by asking; the SmsReport queue is faster, and needs no public address and no certificate", r.Name))
+			d.inform("reports", d.sprintf("route %s: without pushes, reports come only by asking; the SmsReport queue is faster, and needs no public address and no certificate", r.Name))
 		}
 	}
 }

@@ -30,6 +30,6 @@ func (d *doctor) checkPrices(ctx context.Context) {
 	sent, _ := adminapi.UnpricedClasses(ctx, d.adminClient(), journal.Filter{Since: time.Now().Add(-recent)})
 	sent = slices.DeleteFunc(sent, func(class string) bool { return d.policy.Classes[class].Cost > 0 })
 	if len(sent) > 0 { // A policy without any price is no fault.
-		d.ok("prices", d.text("doctor.no_prices", d.words().ClassNames(sent)))
+		d.inform("prices", d.text("doctor.no_prices", d.words().ClassNames(sent)))
 	}
 }

@@ -109,6 +109,9 @@ func PrintChecks(cmd *cobra.Command, findings []doctor.Finding, asJSON bool) err
 			lines = append(lines, strings.Split("-> "+f.Advice, "\n")...)
 		}
 		result, check := words.Word("doctor.result."+f.Result, f.Result), words.Word("doctor.check."+f.Check, f.Check)
+		if f.IsNote && cli.IsTerminal(out) {
+			result = words.Text("doctor.result.info")
+		}
 		for _, line := range lines {
 			table.Rowf("%s\t%s\t%s", result, check, line)
 			result, check = "", ""
