@@ -71,7 +71,7 @@ func (v *statisticsView) count(r *request) (f journal.Filter, counts journal.Cou
 	}
 	unpriced, err := adminapi.UnpricedClasses(r.Context(), r, f)
 	if len(unpriced) > 0 {
-		v.Unpriced = r.t("statistics.unpriced", r.words.ClassNames(unpriced))
+		v.Unpriced = r.t("statistics.unpriced", r.words.ClassNames(unpriced)) + " " + r.t("statistics.stay_unpriced")
 	}
 	return f, counts, err
 }

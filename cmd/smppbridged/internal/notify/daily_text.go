@@ -59,7 +59,7 @@ func (d *Daily) figures(ctx context.Context, day journal.Day) (lines []string) {
 	}
 	lines = append(lines, d.words.Text("notify.daily.cost", wording.Currency(d.Policy().Currency).Total(sum.Cost)))
 	if classes := adminapi.UnpricedIn(counts); len(classes) > 0 {
-		lines = append(lines, d.words.Text("statistics.unpriced", strings.Join(classes, ", ")))
+		lines = append(lines, d.words.Text("statistics.unpriced", strings.Join(classes, ", ")), d.words.Text("statistics.stay_unpriced"))
 	}
 	allMessages := len(counts.Missing) == 0 && counts.Behind == 0 && counts.KeptFrom.IsZero()
 	allRefusals := len(refusals.Unanswered) == 0 && len(refusals.Dropped) == 0

@@ -164,6 +164,14 @@ func (f *countFlags) warnOfUnpriced(cmd *cobra.Command, messages journal.Filter)
 		cmd.PrintErrln(cli.Translate(cmd, "statistics.unpriced_unknown", err))
 	case len(classes) > 0:
 		cmd.PrintErrln(cli.Translate(cmd, "statistics.unpriced", strings.Join(classes, ", ")))
+		noteEarlierUnpriced(cmd)
+	}
+}
+
+// noteEarlierUnpriced tells a terminal why messages still have no price after it was set.
+func noteEarlierUnpriced(cmd *cobra.Command) {
+	if cli.IsTerminal(cmd.ErrOrStderr()) {
+		cmd.PrintErrln(cli.Translate(cmd, "statistics.stay_unpriced"))
 	}
 }
 

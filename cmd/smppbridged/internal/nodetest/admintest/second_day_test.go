@@ -148,7 +148,7 @@ func TestClassesWithoutAPriceAreNamed(t *testing.T) {
 		// The day's sums now mix the earlier message with one that has a price.
 		notice.Receipt(notice.MustSubmit(Phone, "hello again"))
 		s.ImportAll()
-		c.Browse(200, "/statistics").Shows("have no price: notice.")
+		c.Browse(200, "/statistics").Shows("have no price: notice.", "earlier ones stay unpriced")
 		c.Browse(200, "/statistics?account=otp").Shows("!have no price")
 	})
 }

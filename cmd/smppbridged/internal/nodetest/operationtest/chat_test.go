@@ -86,7 +86,7 @@ func TestDailyPostCountsYesterday(t *testing.T) {
 		tomorrow.Now = today.End
 		defer service.Background(tomorrow.Run).Wait()
 		s.Eventually("the next post", func() bool { return len(group.Reports(today)) > 0 })
-		WantTexts(t, group.Reports(today)[0], "受理 3 条：送达 2，失败 1，其他 0", "拒绝 1 条", "费用 0.00", "没有单价", "【警告】账号 otp 已暂停", "!偏低")
+		WantTexts(t, group.Reports(today)[0], "受理 3 条：送达 2，失败 1，其他 0", "拒绝 1 条", "费用 0.00", "没有单价", "不会补算", "【警告】账号 otp 已暂停", "!偏低")
 		WantTexts(t, group.Reports(today)[0], "2 次需由客户端重试，1 次按规则拦截")
 		Want(t, "posts across the restart", len(group.Reports(today-1)), 1)
 	})
