@@ -44,6 +44,7 @@ func Execute(root *cobra.Command, args []string, signals <-chan os.Signal) error
 	// error.
 	cmd, _, err := root.Find(args)
 	finishes.Store(err == nil && cmd.Annotations[FinishesAfterInterrupt] != "")
+	warnOfRepeatedFlags(root, args)
 	root.SetArgs(args)
 	done := make(chan error, 1)
 	go func() { done <- ExecuteAndTranslate(ctx, root) }() // The process may exit before this goroutine ends.
@@ -74,6 +75,7 @@ func ExecuteAndTranslate(ctx context.Context, root *cobra.Command) error {
 		if sentence := explainRefusal(words, err); sentence != "" {
 			return errors.New(sentence)
 		}
+		words = words.ForTerminal()
 	}
 	return words.Translate(err)
 }
