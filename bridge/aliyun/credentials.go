@@ -1,13 +1,13 @@
 package aliyun
 
 import (
-	"errors"
 	"fmt"
 	"io"
 	"log/slog"
 	"os"
 
 	"smppbridge/bridge/aliyun/acs"
+	"smppbridge/configs/textfile"
 )
 
 // Credentials provides the AccessKey for the next API call. Implementations are safe for
@@ -26,7 +26,7 @@ type Keys struct{ reveal func() *accessKey }
 type accessKey struct{ id, secret, token string }
 
 // errKeys means that an AccessKey is malformed.
-var errKeys = errors.New("AccessKey id and secret must be printable ASCII without spaces")
+var errKeys = textfile.Errorf("AccessKey id and secret must be printable ASCII without spaces")
 
 // newKeys validates an AccessKey and wraps it in Keys. The id and the security token are sent
 // in HTTP headers, so they must not contain line breaks.
@@ -111,11 +111,11 @@ func FromEnv() (Credentials, error) {
 		id = os.Getenv(envKeyIDOld)
 	}
 	if id == "" || os.Getenv(envSecret) == "" {
-		return nil, fmt.Errorf("environment: %s and %s must be set", envKeyID, envSecret)
+		return nil, textfile.Errorf("environment: %s and %s must be set", envKeyID, envSecret)
 	}
 	c, err := Static(id, os.Getenv(envSecret), os.Getenv(envToken))
 	if err != nil {
-		return nil, fmt.Errorf("environment: %w", err)
+		return nil, textfile.Errorf("environment: %w", err)
 	}
 	return c, nil
 }

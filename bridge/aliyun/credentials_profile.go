@@ -2,8 +2,6 @@ package aliyun
 
 import (
 	"cmp"
-	"errors"
-	"fmt"
 	"log/slog"
 	"os"
 	"path/filepath"
@@ -11,6 +9,7 @@ import (
 	"time"
 
 	"smppbridge/configs/credfile"
+	"smppbridge/configs/textfile"
 )
 
 const (
@@ -46,11 +45,11 @@ func FromProfile(path, name string, log *slog.Logger) (Credentials, error) {
 	name = cmp.Or(name, os.Getenv(envProfile), defaultProfile)
 	text, err := credfile.ReadPrivate(path, maxKeyFile)
 	if err != nil {
-		return nil, fmt.Errorf("credentials profile: %w", err)
+		return nil, textfile.Errorf("credentials profile: %w", err)
 	}
 	c, err := openProfile(path, name, profile(text, name), log)
 	if err != nil {
-		return nil, fmt.Errorf("credentials profile [%s]: %w", name, err)
+		return nil, textfile.Errorf("credentials profile [%s]: %w", name, err)
 	}
 	return c, nil
 }
@@ -62,7 +61,7 @@ func openProfile(path, name string, p map[string]string, log *slog.Logger) (Cred
 	if seconds := p["duration_seconds"]; seconds != "" {
 		n, err := strconv.ParseUint(seconds, 10, 20)
 		if err != nil {
-			return nil, errors.New("duration_seconds is not a number of seconds")
+			return nil, textfile.Errorf("duration_seconds is not a number of seconds")
 		}
 		role.Duration = time.Duration(n) * time.Second
 	}
@@ -80,7 +79,7 @@ func openProfile(path, name string, p map[string]string, log *slog.Logger) (Cred
 	case "oidc_role_arn":
 		return temporary(AssumeRoleWithOIDC(OIDCRole{role, p["oidc_provider_arn"], p["oidc_token_file_path"]}, log))
 	}
-	return nil, errors.New("type must be access_key, sts, ecs_ram_role, ram_role_arn or oidc_role_arn")
+	return nil, textfile.Errorf("type must be access_key, sts, ecs_ram_role, ram_role_arn or oidc_role_arn")
 }
 
 // profileKeys returns a parser for the AccessKey of the named profile.

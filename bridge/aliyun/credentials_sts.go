@@ -20,6 +20,7 @@ import (
 	"smppbridge/bridge/aliyun/acs"
 	"smppbridge/bridge/provider/httpcall"
 	"smppbridge/configs/credfile"
+	"smppbridge/configs/textfile"
 )
 
 const (
@@ -69,11 +70,11 @@ type OIDCRole struct {
 // Run on base as well.
 func AssumeRole(base Credentials, role Role, log *slog.Logger) (*Temporary, error) {
 	if base == nil {
-		return nil, errors.New("assume role: no base credentials")
+		return nil, textfile.Errorf("assume role: no base credentials")
 	}
 	s, err := newSTS(role)
 	if err != nil {
-		return nil, fmt.Errorf("assume role: %w", err)
+		return nil, textfile.Errorf("assume role: %w", err)
 	}
 	t := newTemporary(&assumeRole{s, base}, log)
 	s.now = t.serviceTime
@@ -92,9 +93,9 @@ func AssumeRoleWithOIDC(role OIDCRole, log *slog.Logger) (*Temporary, error) {
 	case err != nil:
 		return nil, fmt.Errorf("oidc: %w", err)
 	case !arnShape.MatchString(role.Provider):
-		return nil, errors.New("oidc: the provider must be an ARN like acs:ram::1234567890123456:oidc-provider/name")
+		return nil, textfile.Errorf("oidc: the provider must be an ARN like acs:ram::1234567890123456:oidc-provider/name")
 	case role.TokenFile == "":
-		return nil, errors.New("oidc: no token file")
+		return nil, textfile.Errorf("oidc: no token file")
 	}
 	t := newTemporary(&oidc{s, role.Provider, role.TokenFile}, log)
 	s.now = t.serviceTime
@@ -128,13 +129,13 @@ func newSTS(role Role) (*sts, error) {
 	case err != nil:
 		return nil, err
 	case !arnShape.MatchString(role.ARN):
-		return nil, errors.New("the role must be an ARN like acs:ram::1234567890123456:role/name")
+		return nil, textfile.Errorf("the role must be an ARN like acs:ram::1234567890123456:role/name")
 	case !sessionShape.MatchString(role.SessionName):
-		return nil, errors.New("the session name must have 2 to 64 letters, digits and .@_-")
+		return nil, textfile.Errorf("the session name must have 2 to 64 letters, digits and .@_-")
 	case role.Duration < 15*time.Minute || role.Duration > 12*time.Hour:
-		return nil, errors.New("the duration must be 15 minutes to 12 hours")
+		return nil, textfile.Errorf("the duration must be 15 minutes to 12 hours")
 	case !printable(role.ExternalID):
-		return nil, errors.New("the external id must be printable ASCII without spaces")
+		return nil, textfile.Errorf("the external id must be printable ASCII without spaces")
 	}
 	proxy, err := httpcall.ProxyFor(target)
 	if err != nil {
@@ -153,10 +154,10 @@ func stsURL(endpoint string) (*url.URL, error) {
 	}
 	u, err := url.Parse(scheme + "://" + endpoint + "/")
 	if err != nil || u.Host != endpoint || u.Hostname() == "" {
-		return nil, errors.New("the endpoint of STS must be host or host:port")
+		return nil, textfile.Errorf("the endpoint of STS must be host or host:port")
 	}
 	if ip := net.ParseIP(u.Hostname()); scheme == "http" && (ip == nil || !ip.IsLoopback()) {
-		return nil, errors.New("the STS endpoint may use http:// on a loopback address only")
+		return nil, textfile.Errorf("the STS endpoint may use http:// on a loopback address only")
 	}
 	return u, nil
 }

@@ -4,8 +4,6 @@ import (
 	"crypto/sha256"
 	"encoding/csv"
 	"encoding/hex"
-	"errors"
-	"fmt"
 	"io/fs"
 	"os"
 	"regexp"
@@ -15,6 +13,7 @@ import (
 	"time"
 
 	"smppbridge/configs/credfile"
+	"smppbridge/configs/textfile"
 )
 
 const (
@@ -51,7 +50,7 @@ func FromFile(path string) (Credentials, error) {
 func ParseKeys(content []byte) (Keys, error) {
 	keys, err := parseKeys(string(content))
 	if err != nil {
-		return Keys{}, fmt.Errorf("key file: %w", err)
+		return Keys{}, textfile.Errorf("key file: %w", err)
 	}
 	return keys, nil
 }
@@ -94,7 +93,7 @@ func (f *keyFile) Keys() (Keys, error) {
 	f.checked = now
 	info, err := os.Stat(f.path)
 	if err != nil {
-		f.seen, f.keys, f.err = nil, Keys{}, fmt.Errorf("key file: %w", credfile.WithoutPath(err))
+		f.seen, f.keys, f.err = nil, Keys{}, textfile.Errorf("key file: %w", credfile.WithoutPath(err))
 		return f.keys, f.err
 	}
 	if f.seen != nil && os.SameFile(info, f.seen) && info.ModTime().Equal(f.seen.ModTime()) &&
@@ -110,17 +109,17 @@ func (f *keyFile) Keys() (Keys, error) {
 func (f *keyFile) read() (Keys, error) {
 	text, err := credfile.ReadPrivate(f.path, maxKeyFile)
 	if err != nil {
-		return Keys{}, fmt.Errorf("key file: %w", err)
+		return Keys{}, textfile.Errorf("key file: %w", err)
 	}
 	keys, err := f.parse(text)
 	if err != nil {
-		return Keys{}, fmt.Errorf("key file: %w", err)
+		return Keys{}, textfile.Errorf("key file: %w", err)
 	}
 	return keys, nil
 }
 
 var (
-	errKeyForm = errors.New("want two lines, id and secret, or the keys access_key_id and access_key_secret, or the console's AccessKey.csv")
+	errKeyForm = textfile.Errorf("want two lines, id and secret, or the keys access_key_id and access_key_secret, or the console's AccessKey.csv")
 	// keyNames lists the parts of an AccessKey. A file that omits the names must list the
 	// values in this order.
 	keyNames = [3]string{"access_key_id", "access_key_secret", "security_token"}
@@ -143,11 +142,11 @@ func parseKeys(content string) (Keys, error) {
 	for i, line := range found {
 		values[i] = credfile.Value(line.Raw)
 		if !printable(values[i]) || fileSyntax.MatchString(values[i]) {
-			return Keys{}, fmt.Errorf("line %d: %s has spaces, punctuation or other characters that are invalid in a key", line.Number, keyNames[i])
+			return Keys{}, textfile.Errorf("line %d: %s has spaces, punctuation or other characters that are invalid in a key", line.Number, keyNames[i])
 		}
 	}
 	if i := slices.Index(values[:2], ""); i >= 0 {
-		return Keys{}, fmt.Errorf("%s is missing; %w", keyNames[i], errKeyForm)
+		return Keys{}, textfile.Errorf("%s is missing; %w", keyNames[i], errKeyForm)
 	}
 	return newKeys(values[0], values[1], values[2])
 }
@@ -175,7 +174,7 @@ func findKey(lines []credfile.Line) (found keyLines, err error) {
 		// value. A base64 value may end in "=". Any other "=" or ":" suggests an unknown
 		// setting.
 		if i >= len(found) || strings.ContainsAny(strings.TrimRight(credfile.Value(line.Text), "="), "=:") {
-			return found, fmt.Errorf("line %d: %w", line.Number, errKeyForm)
+			return found, textfile.Errorf("line %d: %w", line.Number, errKeyForm)
 		}
 		found[i] = credfile.Line{Number: line.Number, Raw: line.Text}
 	}
@@ -191,14 +190,14 @@ func namedKey(lines []credfile.Line) (found keyLines, err error) {
 			sections++
 		}
 		if sections > 1 || sections == 1 && line.Name == "role_arn" {
-			return found, fmt.Errorf("line %d: a file with several profiles or a role needs source: profile", line.Number)
+			return found, textfile.Errorf("line %d: a file with several profiles or a role needs source: profile", line.Number)
 		}
 		switch i := keyPart(line.Name); {
 		case i < 0:
 		case found[i].Name == "" || found[i].Name == line.Name || line.Name == keyNames[i]:
 			found[i] = line
 		case found[i].Name != keyNames[i] && found[i].Raw != line.Raw:
-			return found, fmt.Errorf("line %d: a second %s; keep one key in the file", line.Number, keyNames[i])
+			return found, textfile.Errorf("line %d: a second %s; keep one key in the file", line.Number, keyNames[i])
 		}
 	}
 	return found, nil
@@ -210,11 +209,11 @@ func tableKey(header []string, rows []credfile.Line, comma rune) (found keyLines
 		cells := csvCells(row.Text, comma)
 		switch {
 		case len(cells) != len(header):
-			return found, fmt.Errorf("line %d: want %d columns, as in the header", row.Number, len(header))
+			return found, textfile.Errorf("line %d: want %d columns, as in the header", row.Number, len(header))
 		case strings.Join(cells, "") == "":
 			continue
 		case found[0].Number != 0:
-			return found, fmt.Errorf("line %d: a second key; keep one key in the file", row.Number)
+			return found, textfile.Errorf("line %d: a second key; keep one key in the file", row.Number)
 		}
 		for column, name := range header {
 			if i := keyPart(name); i >= 0 {

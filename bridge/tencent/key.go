@@ -1,8 +1,6 @@
 package tencent
 
 import (
-	"errors"
-	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -10,6 +8,7 @@ import (
 	"time"
 
 	"smppbridge/configs/credfile"
+	"smppbridge/configs/textfile"
 )
 
 const (
@@ -18,7 +17,7 @@ const (
 )
 
 var (
-	errKeyFormat = errors.New("want two lines with secret_id and secret_key, or a CSV file with one key")
+	errKeyFormat = textfile.Errorf("want two lines with secret_id and secret_key, or a CSV file with one key")
 	keyPartShape = regexp.MustCompile(`^[\w+/.-]+=*$`)
 )
 
@@ -75,7 +74,7 @@ func parseKey(text string) (key, error) {
 			continue
 		}
 		if i >= len(parts) || parts[i] != "" || !keyPartShape.MatchString(value) {
-			return key{}, fmt.Errorf("line %d: %w", line.Number, errKeyFormat)
+			return key{}, textfile.Errorf("line %d: %w", line.Number, errKeyFormat)
 		}
 		parts[i] = value
 	}

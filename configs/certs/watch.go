@@ -7,7 +7,6 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"encoding/pem"
-	"errors"
 	"fmt"
 	"log/slog"
 	"os"
@@ -15,6 +14,7 @@ import (
 	"time"
 
 	"smppbridge/configs/credfile"
+	"smppbridge/configs/textfile"
 )
 
 // checkInterval is how often the certificate files are checked for changes.
@@ -22,8 +22,8 @@ const checkInterval = 10 * time.Second
 
 // Errors for files that are readable but unusable.
 var (
-	errNoCA    = errors.New("no certificate in it")
-	errOpenKey = errors.New("others can read it; make it 0600")
+	errNoCA    = textfile.Errorf("no certificate in it")
+	errOpenKey = textfile.Errorf("others can read it; make it 0600")
 )
 
 // A file is a watched path, with a description for error messages.
@@ -105,7 +105,7 @@ func (f *watcher) read() ([][]byte, error) {
 			err = checkPrivate(file.path)
 		}
 		if err != nil {
-			return pems, fmt.Errorf("read TLS %s: %w", file.what, err)
+			return pems, textfile.Errorf("read TLS %s: %w", file.what, err)
 		}
 		pems = append(pems, credfile.PEM(b))
 	}
@@ -117,7 +117,7 @@ func (f *watcher) read() ([][]byte, error) {
 func checkPrivate(path string) error {
 	info, err := os.Stat(path)
 	if err == nil && info.Mode().Perm()&0o007 != 0 {
-		err = fmt.Errorf("%s: mode %04o: %w", path, info.Mode().Perm(), errOpenKey)
+		err = textfile.Errorf("%s: mode %04o: %w", path, info.Mode().Perm(), errOpenKey)
 	}
 	return err
 }
@@ -126,7 +126,7 @@ func checkPrivate(path string) error {
 func (f *watcher) pair(pems [][]byte) (tls.Certificate, error) {
 	pair, err := tls.X509KeyPair(pems[certFile], pems[keyFile])
 	if err != nil {
-		return pair, fmt.Errorf("TLS certificate %s and key %s: %w", f.files[certFile].path, f.files[keyFile].path, err)
+		return pair, textfile.Errorf("TLS certificate %s and key %s: %w", f.files[certFile].path, f.files[keyFile].path, err)
 	}
 	return pair, nil
 }
@@ -143,18 +143,18 @@ func (f *watcher) pool(pems [][]byte) (*x509.CertPool, error) {
 		}
 		n++
 		if block.Type != "CERTIFICATE" {
-			return nil, fmt.Errorf("%s %s: item %d is a %s, not a certificate", file.what, file.path, n, block.Type)
+			return nil, textfile.Errorf("%s %s: item %d is a %s, not a certificate", file.what, file.path, n, block.Type)
 		}
 		cert, err := x509.ParseCertificate(block.Bytes)
 		if err != nil {
-			return nil, fmt.Errorf("%s %s: item %d: %w", file.what, file.path, n, err)
+			return nil, textfile.Errorf("%s %s: item %d: %w", file.what, file.path, n, err)
 		}
 		pool.AddCert(cert)
 	}
 	// pem.Decode silently skips malformed blocks, so count the BEGIN lines to detect them.
 	switch begun := bytes.Count(pems[caFile], []byte("-----BEGIN ")); {
 	case begun != n:
-		return nil, fmt.Errorf("%s %s: %d PEM blocks begin, but only %d are complete", file.what, file.path, begun, n)
+		return nil, textfile.Errorf("%s %s: %d PEM blocks begin, but only %d are complete", file.what, file.path, begun, n)
 	case n == 0:
 		return nil, fmt.Errorf("%s %s: %w", file.what, file.path, errNoCA)
 	}

@@ -10,12 +10,13 @@ import (
 	"slices"
 
 	"smppbridge/configs"
+	"smppbridge/configs/textfile"
 )
 
 // Check opens all files that a node needs, and returns all errors. Some settings depend on
 // environment variables that only the running service has. If Check cannot verify such a
 // setting, it returns a warning.
-func Check(cfg *configs.Node) (warnings []string, err error) {
+func Check(cfg *configs.Node) (warnings []error, err error) {
 	log := slog.New(slog.DiscardHandler)
 	var c checker
 	if cfg.Callback.Listen != "" && c.canRead("callback.secret_file", cfg.Callback.SecretFile) {
@@ -49,7 +50,7 @@ func Check(cfg *configs.Node) (warnings []string, err error) {
 }
 
 type checker struct {
-	warnings []string
+	warnings []error
 	faults   []error
 }
 
@@ -59,7 +60,7 @@ func (c *checker) note(_ any, err error) { c.faults = append(c.faults, err) }
 // variable, canRead adds a warning and returns false.
 func (c *checker) canRead(key string, files ...string) bool {
 	if slices.ContainsFunc(files, configs.IsUnresolved) {
-		c.warnings = append(c.warnings, key+": not checked; set CREDENTIALS_DIRECTORY to a folder with the service's credentials")
+		c.warnings = append(c.warnings, textfile.Errorf("%s: not checked; set CREDENTIALS_DIRECTORY to a folder with the service's credentials", key))
 		return false
 	}
 	return true
@@ -75,7 +76,7 @@ func (c *checker) credential(name string, cred configs.Credential, log *slog.Log
 	c.note(TencentKeys(one))
 	_, err := Credentials(one, log)
 	if err != nil && (cred.File == "" || cred.Source == "oidc") {
-		c.warnings = append(c.warnings, err.Error()+"; the node starts only if the service's environment provides these credentials")
+		c.warnings = append(c.warnings, textfile.Errorf("%w; the node starts only if the service's environment provides these credentials", err))
 		return
 	}
 	c.faults = append(c.faults, err)

@@ -8,6 +8,7 @@ import (
 	"smppbridge/bridge/tencent"
 	"smppbridge/bridge/upstream"
 	"smppbridge/configs"
+	"smppbridge/configs/textfile"
 )
 
 // Credentials opens the configured sources of Alibaba Cloud AccessKeys. A source can depend on
@@ -56,7 +57,7 @@ func openCredential(c configs.Credential, base aliyun.Credentials, log *slog.Log
 	case "file":
 		creds, err := aliyun.FromFile(c.File)
 		if err != nil {
-			return nil, fmt.Errorf("file %s: %w", c.File, err)
+			return nil, textfile.Errorf("file %s: %w", c.File, err)
 		}
 		return creds, nil
 	case "profile":
@@ -104,7 +105,7 @@ func TencentKeys(cfg map[string]configs.Credential) (map[string]*tencent.KeyFile
 		}
 		file, err := tencent.OpenKeyFile(c.File)
 		if err != nil {
-			return nil, fmt.Errorf("credentials.%s: file %s: %w", name, c.File, err)
+			return nil, textfile.Errorf("credentials.%s: file %s: %w", name, c.File, err)
 		}
 		m[name] = file
 	}

@@ -1,7 +1,6 @@
 package nodefiles
 
 import (
-	"errors"
 	"fmt"
 	"net/netip"
 	"net/url"
@@ -9,6 +8,7 @@ import (
 
 	"smppbridge/configs"
 	"smppbridge/configs/credfile"
+	"smppbridge/configs/textfile"
 )
 
 const maxRobotFile = 4096 // in bytes
@@ -47,20 +47,20 @@ func NotifyRobot(c configs.Notify) (Robot, error) {
 // their own hosts.
 func parseRobot(content string) (r Robot, err error) {
 	if len(content) > maxRobotFile {
-		return r, fmt.Errorf("the file is longer than %d bytes", maxRobotFile)
+		return r, textfile.Errorf("the file is longer than %d bytes", maxRobotFile)
 	}
 	lines := strings.Fields(credfile.Folded(content))
 	if len(lines) == 0 || len(lines) > 2 {
-		return r, errors.New("the file must have the robot's URL, and may have its secret on a second line")
+		return r, textfile.Errorf("the file must have the robot's URL, and may have its secret on a second line")
 	}
 	if len(lines) == 2 {
 		r.Secret = credfile.Unquote(lines[1])
 	}
 	if r.URL, err = url.Parse(credfile.Unquote(lines[0])); err != nil || r.URL.Hostname() == "" {
-		return r, errors.New("the first line is not a URL")
+		return r, textfile.Errorf("the first line is not a URL")
 	}
 	if host, _ := netip.ParseAddr(r.URL.Hostname()); r.URL.Scheme != "https" && (r.URL.Scheme != "http" || !host.IsLoopback()) {
-		return r, errors.New("the URL must begin with https://")
+		return r, textfile.Errorf("the URL must begin with https://")
 	}
 	_, hook, _ := strings.Cut(r.URL.Path, "/open-apis/bot/v2/hook/")
 	switch query := r.URL.Query(); {
@@ -69,10 +69,10 @@ func parseRobot(content string) (r Robot, err error) {
 	case strings.HasSuffix(r.URL.Path, "/robot/send") && query.Get("access_token") != "":
 		r.Service = DingTalk
 	case !strings.HasSuffix(r.URL.Path, "/cgi-bin/webhook/send") || query.Get("key") == "":
-		return r, errors.New("the URL is not that of a group robot; expected /robot/send?access_token=… (DingTalk), " +
+		return r, textfile.Errorf("the URL is not that of a group robot; expected /robot/send?access_token=… (DingTalk), " +
 			"/cgi-bin/webhook/send?key=… (WeCom) or /open-apis/bot/v2/hook/… (Feishu)")
 	case r.Secret != "":
-		return r, errors.New("a robot of WeCom has no secret; remove the second line")
+		return r, textfile.Errorf("a robot of WeCom has no secret; remove the second line")
 	default:
 		r.Service = WeCom
 	}

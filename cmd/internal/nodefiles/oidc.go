@@ -6,6 +6,7 @@ import (
 
 	"smppbridge/configs"
 	"smppbridge/configs/credfile"
+	"smppbridge/configs/textfile"
 )
 
 const maxOIDCSecretFile = 4096 // maximum file size in bytes
@@ -21,7 +22,7 @@ func OIDCSecret(c configs.OIDC) (string, error) {
 	}
 	secret := credfile.Unquote(strings.TrimSpace(credfile.Folded(content)))
 	if secret == "" {
-		return "", fmt.Errorf("http.oidc.client_secret_file: %s is empty", c.ClientSecretFile)
+		return "", textfile.Errorf("http.oidc.client_secret_file: %s is empty", c.ClientSecretFile)
 	}
 	return secret, nil
 }

@@ -46,6 +46,9 @@ func (l *Language) explain(err error) (text string, known bool) {
 	case textfile.EncodingError:
 		return l.Text("document_encoding", fmt.Sprint(e.Line)), true
 	case phrased:
+		if l.staysEnglish(e) {
+			break
+		}
 		return l.explainPhrase(e)
 	case interface{ RefusalReason() string }:
 		return l.Word("refusal."+e.RefusalReason(), e.RefusalReason()), true
@@ -53,6 +56,9 @@ func (l *Language) explain(err error) (text string, known bool) {
 		return e.text, true
 	case headed:
 		return l.Text("api_status.original", l.Text(e.key), err.Error()), true
+	}
+	if translation, ok := l.explainFileError(err); ok {
+		return translation, true
 	}
 	if translation, ok := l.explainStored(err.Error()); ok {
 		return translation, true
@@ -127,7 +133,7 @@ func (l *Language) ExplainEach(list []error) []string {
 
 func (l *Language) explainPhrase(p phrased) (text string, known bool) {
 	format, args := p.Phrase()
-	if _, ok := chinesePhrases()[format]; !ok && len(args) == 0 {
+	if l.chinese(format) == "" && len(args) == 0 {
 		return format, !strings.Contains(format, " ") // Only a sentence needs a translation.
 	}
 	return l.Sprintf(format, args...), true
@@ -138,7 +144,7 @@ func (l *Language) explainPhrase(p phrased) (text string, known bool) {
 // typed words are safe.
 func (l *Language) Sprintf(format string, args ...any) string {
 	if l.Code != English {
-		format = cmp.Or(chinesePhrases()[format], format)
+		format = cmp.Or(l.chinese(format), format)
 	}
 	translated := make([]any, len(args))
 	for i, arg := range args {

@@ -50,7 +50,16 @@ var phraseSources = []struct {
 	{"cmd/smppbridged/internal/drain/drain.go", false},
 	{"cmd/internal/adminapi/connect.go", false},
 	{"cmd/internal/adminapi/role.go", false},
-	{"cmd/internal/nodefiles/policy.go", false},
+	{"cmd/internal/nodefiles/*.go", false},
+	{"cmd/smppbridged/internal/notify/robot.go", false},
+	{"configs/certs/peers.go", false},
+	{"configs/certs/watch.go", false},
+	{"configs/credfile/credfile.go", true},
+	{"bridge/aliyun/chain.go", false},
+	{"bridge/aliyun/credentials*.go", false},
+	{"bridge/aliyun/keyfile.go", true},
+	{"bridge/tencent/key.go", true},
+	{"bridge/upstream/login.go", false},
 	{"cmd/internal/onboard/check/*.go", false},
 	{"cmd/internal/onboard/infer/*.go", false},
 	{"cmd/internal/onboard/drafts/*.go", false},
@@ -84,8 +93,15 @@ var (
 
 func TestEachFormatHasItsChinese(t *testing.T) {
 	formats := formatsInSources(t)
+	translations := maps.Clone(chinesePhrases())
+	for format, chinese := range chineseCauses() {
+		if translations[format] != "" {
+			t.Errorf("phrases/terminal repeats a format, which pipes would then get in English: %s", format)
+		}
+		translations[format] = chinese
+	}
 	for _, format := range slices.Sorted(maps.Keys(formats)) {
-		chinese, ok := chinesePhrases()[format]
+		chinese, ok := translations[format]
 		switch {
 		case !ok:
 			t.Errorf("%s: translate this line, and add it to a file in cmd/internal/wording/phrases:\n%s: '中文'",
@@ -96,7 +112,7 @@ func TestEachFormatHasItsChinese(t *testing.T) {
 	}
 	others := readTable[string]("phrases/yaml_parser.yaml")
 	maps.Copy(others, readTable[string]("phrases/sentinels.yaml"))
-	for format := range chinesePhrases() {
+	for format := range translations {
 		if formats[format] == "" && others[format] == "" {
 			t.Errorf("no source has this format; remove it from cmd/internal/wording/phrases: %s", format)
 		}

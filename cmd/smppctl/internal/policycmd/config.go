@@ -10,7 +10,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"smppbridge/cmd/internal/nodefiles"
+	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/configs"
+	"smppbridge/configs/textfile"
 )
 
 // NewConfig returns the command "smppctl config".
@@ -42,13 +44,13 @@ func checkConfig(cmd *cobra.Command, path string, noSecrets bool) error {
 		return err
 	}
 	n.ResolveFiles(filepath.Dir(path))
-	printWarnings(cmd, n.Warnings())
+	explainWarnings(cmd, n.WarningErrors()...)
 	if err := checkPolicyFits(cmd, n, path); err != nil {
 		return err
 	}
 	if !noSecrets {
 		warnings, err := nodefiles.Check(n)
-		printWarnings(cmd, warnings)
+		explainWarnings(cmd, warnings...)
 		if err != nil {
 			return err
 		}
@@ -67,17 +69,22 @@ func checkPolicyFits(cmd *cobra.Command, n *configs.Node, path string) error {
 	warnOfSkippedFiles(cmd, policy)
 	p, err := loadPolicy(policy)
 	if errors.Is(err, fs.ErrNotExist) {
-		printWarnings(cmd, []string{"policy.file: " + policy + " does not exist; the node needs it to start"})
+		explainWarnings(cmd, textfile.Errorf("policy.file: %s does not exist; the node needs it to start", policy))
 		return nil
 	}
 	if err != nil {
 		return err
 	}
 	if err := n.CheckPolicy(p); err != nil {
-		return fmt.Errorf("%s does not fit %s: %w", policy, path, err)
+		return textfile.Errorf("%s does not fit %s: %w", policy, path, err)
 	}
-	for _, w := range p.Warnings() {
-		printWarnings(cmd, []string{policy + ": " + w})
+	for _, w := range p.WarningErrors() {
+		explainWarnings(cmd, fmt.Errorf("%s: %w", policy, w))
 	}
 	return nil
+}
+
+// explainWarnings prints warnings, which only a terminal gets translated.
+func explainWarnings(cmd *cobra.Command, warnings ...error) {
+	printWarnings(cmd, cli.ScreenLanguage(cmd).ForTerminal().ExplainEach(warnings))
 }
