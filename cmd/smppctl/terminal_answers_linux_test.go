@@ -3,6 +3,8 @@ package main
 import (
 	"fmt"
 	"io"
+	"net/http"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -11,6 +13,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/cmd/smppctl/internal/doctor"
 	"smppbridge/cmd/smppctl/internal/setupcmd"
@@ -102,4 +105,16 @@ func TestDoctorLabelsNotesOnlyOnATerminal(t *testing.T) {
 			t.Errorf("got:\n%swant:\n%s", got, want)
 		}
 	}
+}
+
+func TestNotifyTestAsksForChineseOnlyOnATerminal(t *testing.T) {
+	t.Parallel()
+	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		w.WriteHeader(http.StatusBadGateway)
+		fmt.Fprintf(w, `{"error":"failed","cause":"robot_failed","args":["in %s"]}`, r.Header.Get(adminapi.LanguageHeader))
+	}))
+	defer node.Close()
+	screen, pipe := onScreenAndInPipe(t, "notify", "test", "--http", node.URL, "--lang", "zh")
+	wantParts(t, screen, "测试消息发送失败：in zh")
+	wantParts(t, pipe, "测试消息发送失败：in en")
 }

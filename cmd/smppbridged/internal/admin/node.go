@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"errors"
 	"log/slog"
 	"net/http"
 	"slices"
@@ -106,9 +107,16 @@ func (s *Server) testNotification(r request, _ empty) (empty, error) {
 	}
 	robot := notify.Options{Config: s.Config.Notify, Node: s.Config.NodeID, Dial: s.Dial, Corrected: s.Cluster.CorrectedTime}
 	if err := notify.Test(r.Context(), robot); err != nil {
-		return empty{}, policychange.Refuse(http.StatusBadGateway, "", "robot_failed", err.Error())
+		return empty{}, robotFailure(wording.FromContext(r.Context()), err)
 	}
 	return empty{}, nil
+}
+
+// robotFailure returns a refusal whose argument is in the caller's language. Its error stays English.
+func robotFailure(words *wording.Language, cause error) error {
+	body := adminapi.EditRefusal{Cause: "robot_failed", Args: []string{words.ForTerminal().Explain(cause)}}
+	body.Error = wording.Languages()[wording.English].Text("edit.robot_failed", cause.Error())
+	return &adminapi.Refusal{Status: http.StatusBadGateway, Err: errors.New(body.Error), Body: body}
 }
 
 func (s *Server) logLevel(r request, _ empty) (adminapi.LogLevel, error) {

@@ -8,7 +8,6 @@ import (
 	"crypto/sha256"
 	"encoding/base64"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"net"
 	"net/http"
@@ -17,6 +16,8 @@ import (
 
 	"smppbridge/bridge/provider/httpcall"
 	"smppbridge/cmd/internal/nodefiles"
+	"smppbridge/cmd/internal/wording"
+	"smppbridge/configs/textfile"
 )
 
 const answerWithin = 10 * time.Second
@@ -27,6 +28,8 @@ type Dial func(ctx context.Context, network, addr string) (net.Conn, error)
 // An uncertainError is the error of a post that the group may have got.
 type uncertainError struct{ error }
 
+func (e uncertainError) Unwrap() error { return e.error }
+
 // post sends a text to the robot. It reads the robot's file each time, so a new URL needs no
 // restart. Its errors quote neither the URL nor the answer, which can repeat the URL.
 func post(ctx context.Context, o Options, text string) error {
@@ -36,17 +39,17 @@ func post(ctx context.Context, o Options, text string) error {
 	}
 	proxy, err := httpcall.ProxyFor(robot.URL)
 	if err != nil {
-		return err
+		return wording.WithHeading("notify.failed.proxy", err)
 	}
 	client := httpcall.New(httpcall.Config{Proxy: proxy, Dial: o.Dial, Timeout: answerWithin})
 	defer client.CloseIdleConnections()
 	req, err := newRequest(ctx, robot, text, o.signingTime())
 	if err != nil {
-		return errors.New("the robot's URL cannot be used")
+		return textfile.Errorf("the robot's URL cannot be used")
 	}
 	resp, failure := client.Do(ctx, req, time.Time{})
 	if failure != nil {
-		err := fmt.Errorf("no answer from %s: %s %s", robot.Service, failure.Code, failure.Detail)
+		err := noAnswer(robot.Service, failure)
 		if failure.NotSent() {
 			return err
 		}
@@ -57,9 +60,9 @@ func post(ctx context.Context, o Options, text string) error {
 	err = json.Unmarshal(resp.Body, &answer)
 	switch code := cmp.Or(answer.ErrCode, answer.Code, answer.StatusCode); {
 	case err == nil && code != nil && *code != 0:
-		return fmt.Errorf("%s refuses the post with the code %d%s", robot.Service, *code, meaning(*code))
+		return refusal(robot.Service, *code)
 	case err != nil || code == nil || resp.Status != http.StatusOK:
-		err := fmt.Errorf("the answer is not from %s: HTTP status %d", robot.Service, resp.Status)
+		err := textfile.Errorf("the answer is not from %s: HTTP status %d", robot.Service, resp.Status)
 		if resp.Status == http.StatusOK || resp.Status == http.StatusGatewayTimeout {
 			return uncertainError{err}
 		}
@@ -107,21 +110,40 @@ func sign(key, message string) string {
 	return base64.StdEncoding.EncodeToString(mac.Sum(nil))
 }
 
-// meaning explains the usual error codes. The three services use different numbers.
-func meaning(code int) string {
+// noAnswer describes a failed call, with advice for the languages other than English.
+func noAnswer(service string, failure *httpcall.Failure) error {
+	err := fmt.Errorf("no answer from %s: %s %s", service, failure.Code, failure.Detail)
+	switch failure.Code {
+	case httpcall.Unreachable:
+		return wording.WithHeading("notify.failed.unreachable", err)
+	case httpcall.TLS:
+		return wording.WithHeading("notify.failed.tls", err)
+	}
+	return wording.WithHeading("notify.failed.no_answer", err)
+}
+
+func refusal(service string, code int) error {
+	if cause := meaning(code); cause != nil {
+		return textfile.Errorf("%s refuses the post with the code %d: %w", service, code, cause)
+	}
+	return textfile.Errorf("%s refuses the post with the code %d", service, code)
+}
+
+// meaning explains the usual error codes, or returns nil. The three services use different numbers.
+func meaning(code int) error {
 	switch code {
 	case 310000:
-		return ": check the robot's security settings: its secret, the keyword smppbridge, or this node's address; also check this node's clock"
+		return textfile.Errorf("check the robot's security settings: its secret, the keyword smppbridge, or this node's address; also check this node's clock")
 	case 19021:
-		return ": the secret or this node's clock is wrong"
+		return textfile.Errorf("the secret or this node's clock is wrong")
 	case 19022:
-		return ": the robot does not allow this node's address"
+		return textfile.Errorf("the robot does not allow this node's address")
 	case 19024:
-		return ": the robot's keywords must include smppbridge"
+		return textfile.Errorf("the robot's keywords must include smppbridge")
 	case 300001, 300005, 93000, 19001:
-		return ": the URL is wrong, or the robot was removed"
+		return textfile.Errorf("the URL is wrong, or the robot was removed")
 	case 130101, 410100, 45009, 11232:
-		return ": the robot gets too many posts"
+		return textfile.Errorf("the robot gets too many posts")
 	}
-	return ""
+	return nil
 }

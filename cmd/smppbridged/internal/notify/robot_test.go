@@ -10,11 +10,13 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strconv"
 	"strings"
 	"testing"
 	"time"
 
+	"smppbridge/cmd/internal/wording"
 	"smppbridge/configs"
 )
 
@@ -68,6 +70,7 @@ func strictRobot(w http.ResponseWriter, r *http.Request) {
 }
 
 func TestPost(t *testing.T) {
+	hanWord, englishWords := regexp.MustCompile(`\p{Han}{2}`), regexp.MustCompile(`[a-z]+ [a-z]+ [a-z]+`)
 	server, closed := httptest.NewServer(http.HandlerFunc(strictRobot)), httptest.NewServer(nil)
 	defer server.Close()
 	closed.Close()
@@ -96,6 +99,14 @@ func TestPost(t *testing.T) {
 		err := post(t.Context(), Options{Config: configs.Notify{URLFile: file}}, "smppbridge \"余额\" & <b>")
 		if got := fmt.Sprint(err); (err == nil) != (want == "") || !strings.Contains(got, want) || strings.Contains(got, "private") {
 			t.Errorf("file %q: error = %v; want %q and no secret", content, err, want)
+		}
+		if err == nil {
+			continue
+		}
+		chinese := wording.Languages()["zh"].ForTerminal().Explain(err)
+		cause, _, _ := strings.Cut(chinese, "技术详情")
+		if !hanWord.MatchString(cause) || englishWords.MatchString(cause) || strings.Contains(chinese, "private") {
+			t.Errorf("file %q: the Chinese error is %s", content, chinese)
 		}
 	}
 }

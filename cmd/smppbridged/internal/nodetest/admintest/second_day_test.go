@@ -206,5 +206,8 @@ func TestChatRobotGetsATest(t *testing.T) {
 		robot, _ := os.ReadFile(s.Opts.Notify.URLFile)
 		Write(t, s.Opts.Notify.URLFile, string(robot)+"x")
 		Want(t, "the error has the robot's code", strings.Contains(RootOf(s).Expect(502, "POST /v1/notifications").Field("error"), "93000"), true)
+		refusal := RootOf(s).With(adminapi.LanguageHeader, "zh").Expect(502, "POST /v1/notifications")
+		WantTexts(t, refusal.Field("args"), "机器人已被删除")
+		WantTexts(t, refusal.Field("error"), "The test post failed: WeCom refuses the post with the code 93000: the URL is wrong")
 	})
 }
