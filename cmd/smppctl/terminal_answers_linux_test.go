@@ -46,7 +46,7 @@ func TestConfigCheckGivesCausesInChinese(t *testing.T) {
 		{old: "key_file: key", new: "key_file: ca", chinese: "相互配对", english: "TLS certificate"},
 		{old: "ca_file: ca", new: "ca_file: .", chinese: "这是目录", english: "is a directory"},
 		{old: "credentials:", new: "notify: {url_file: secret}\ncredentials:", chinese: "第一行不是有效的地址", english: "not a URL"},
-		{old: "cert_file: cert", new: "cert_file: $CREDENTIALS_DIRECTORY/cert", chinese: "未检查", english: "cluster.tls: not checked"},
+		{old: "cert_file: cert", new: "cert_file: $CREDENTIALS_DIRECTORY/none", chinese: "未检查", english: "cluster.tls: not checked"},
 		{old: "credentials:", new: "policy: {file: none}\ncredentials:", chinese: "节点启动时需要", english: "the node needs it to start"},
 		{old: `callback: {listen: "127.0.0.1`, new: `callback: {listen: "0.0.0.0`, chinese: "警告：callback.listen", english: "plain HTTP"},
 	} {
