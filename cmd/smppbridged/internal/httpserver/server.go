@@ -1,6 +1,7 @@
 // Package httpserver builds the servers of all HTTP listeners of a node. A server has timeouts and
 // metrics (server.go) and a limit on connections (connections.go). Its answers can be allowed to
 // take long (long_answer.go), and it can log the requests that are not valid HTTP (unreadable.go).
+// Plain HTTP on the console's TLS port gets a page with the right address (plain_http.go).
 package httpserver
 
 import (

@@ -88,6 +88,7 @@ func TestUsersLogIn(t *testing.T) {
 		if info, err := os.Stat(filepath.Join(s.Opts.DataDir, adminapi.SocketName)); err != nil || info.Mode().Perm() != 0o600 {
 			t.Fatalf("Stat of the admin socket = %v, %v; want mode 0600", info, err)
 		}
+		WantTexts(t, UserAt(t, s.HTTPAddr.String()).Expect(400, "GET /").Body, `href="`+guest.URL+`/"`)
 		password := root.Add("duty", "admin", false)
 		script := guest.As(root.Add("cron", "view", true))
 		root.Expect(409, `POST /v1/users/duty {"token":true}`)
