@@ -39,9 +39,7 @@ func (l *link) exchange(p smpp.PDU, q request) (resp response, code string) {
 		code = codeLost
 	case <-timer.C:
 		code = codeTimeout
-		if !wait.unbind {
-			l.probeIfSilent(pdusAtWrite)
-		}
+		l.probeIfSilent(pdusAtWrite)
 	}
 	return l.giveUp(seq, wait, q.late, code)
 }

@@ -1,10 +1,14 @@
 package upstream
 
 import (
+	"context"
 	"time"
 
 	"smppbridge/smpp"
 )
+
+// reconnectCheckEvery is how often Reconnect looks at the route.
+const reconnectCheckEvery = 50 * time.Millisecond
 
 // keepAlive sends enquire_link on an idle connection. It returns an error if the connection
 // must be closed.
@@ -15,9 +19,11 @@ func (l *link) keepAlive(now time.Time) error {
 	if !left.IsZero() && (users == 0 || now.Sub(left) >= answerTimeout) {
 		return errUnbound
 	}
-	isProbing := !probed.IsZero()
-	if isProbing && now.Sub(probed) >= probeTimeout {
-		return errSilent
+	if !probed.IsZero() { // A probe replaces the keepalive, whose deadline is too short for it.
+		if now.Sub(probed) >= probeTimeout {
+			return errSilent
+		}
+		return nil
 	}
 	heard := time.Unix(0, l.heard.Load())
 	switch {
@@ -26,8 +32,7 @@ func (l *link) keepAlive(now time.Time) error {
 	case !l.asked.IsZero() && now.Sub(l.asked) >= answerTimeout:
 		return errSilent
 	}
-	awaitsResponse := isProbing || !l.asked.IsZero()
-	if !awaitsResponse && now.Sub(heard) >= l.r.SMPP.EnquireLink.Std() {
+	if l.asked.IsZero() && now.Sub(heard) >= l.r.SMPP.EnquireLink.Std() {
 		l.asked = now
 		return l.enquire()
 	}
@@ -69,4 +74,31 @@ func (l *link) pdusReceived() uint64 {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.pdus
+}
+
+func (l *link) isProbing() bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return !l.probed.IsZero()
+}
+
+// Reconnect implements provider.Reconnector for a call that a probe has turned away. It waits until the
+// SMSC responds, or until a new bind has a result. The next call reports a failed bind with its cause.
+func (r *route) Reconnect(ctx context.Context) (fault string, ok bool) {
+	for r.isUndecided() {
+		if !sleep(ctx, reconnectCheckEvery) {
+			return "", false
+		}
+	}
+	return "", true
+}
+
+// isUndecided reports whether the route waits for the result of a probe or of a new bind.
+func (r *route) isUndecided() bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.link != nil {
+		return r.link.isProbing()
+	}
+	return r.why == codeNotBound
 }

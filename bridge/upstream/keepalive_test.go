@@ -1,6 +1,8 @@
 package upstream
 
 import (
+	"context"
+	"errors"
 	"strings"
 	"testing"
 	"time"
@@ -75,15 +77,50 @@ func TestLaterTimeoutsDoNotProlongAProbe(t *testing.T) {
 	})
 }
 
-func TestProbeKeepsTheDeadlineOfAnEarlierKeepalive(t *testing.T) {
+func TestProbeOutlastsAnEarlierKeepalive(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		pass(time.Second)
 		r.centre.forgetConnection()
 		pass(30 * time.Second)
 		r.wantAnswer(testText, store.OutcomeUncertain, codeTimeout)
-		pass(7 * time.Second)
+		pass(34 * time.Second)
+		r.wantTraffic(1, 2, 1)
+		pass(2 * time.Second)
 		r.wantTraffic(1, 2, 2)
 	})
+}
+
+func TestReconnectEndsWithTheProbe(t *testing.T) {
+	for _, tt := range []struct {
+		name     string
+		after20s func(*rig)
+		want     time.Duration
+	}{
+		{"the SMSC thaws", func(r *rig) { r.centre.last().send(smpp.StatusOK, 99, new(smpp.EnquireLinkResp)) }, 20 * time.Second},
+		{"a new bind succeeds", func(*rig) {}, probeTimeout},
+		{"a new bind fails", func(r *rig) { r.centre.set(func(c *centre) { c.refuse = errors.New("refused") }) }, probeTimeout},
+	} {
+		inRig(t, func(t *testing.T, r *rig) {
+			pass(time.Second)
+			r.centre.forgetConnection()
+			r.wantAnswer(testText, store.OutcomeUncertain, codeTimeout)
+			a := r.submit("o", testText)
+			if a.Reconnector == nil {
+				t.Fatalf("%s: answer = %+v, want a Reconnector", tt.name, a)
+			}
+			began := time.Now()
+			time.AfterFunc(20*time.Second, func() { tt.after20s(r) })
+			short, cancel := context.WithTimeout(t.Context(), time.Second)
+			defer cancel()
+			if _, ok := a.Reconnector.Reconnect(short); ok {
+				t.Errorf("%s: Reconnect succeeded during the probe", tt.name)
+			}
+			_, ok := a.Reconnector.Reconnect(t.Context())
+			if took := time.Since(began); !ok || took < tt.want || took > tt.want+2*time.Second {
+				t.Errorf("%s: Reconnect = %t after %v, want true soon after %v", tt.name, ok, took, tt.want)
+			}
+		})
+	}
 }
 
 func TestAnyPDUEndsAProbe(t *testing.T) {

@@ -142,7 +142,11 @@ func (r *route) acquireLink(ctx context.Context, before time.Time) (*link, provi
 	if ctx.Err() != nil {
 		return nil, answers[codeCanceled]
 	}
-	return nil, answers[orNotBound(r.why)]
+	a := answers[orNotBound(r.why)]
+	if r.link != nil && r.link.isProbing() {
+		a.Reconnector = r // Otherwise the circuit breaker's backoff would outlast the probe.
+	}
+	return nil, a
 }
 
 func orNotBound(why string) string {
