@@ -3,6 +3,7 @@ package infer
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"math"
 	"math/rand/v2"
 	"slices"
@@ -64,11 +65,14 @@ type Omitted struct {
 
 // Infer proposes drafts for the texts in c.
 func (c *Corpus) Infer(o Options) (*Result, error) {
-	var listed []string
+	var listed, former []string
 	if o.Signatures != nil && slices.ContainsFunc(c.sample, hasBrackets) {
 		listed = o.Signatures()
+		if o.Replacements != nil {
+			former = slices.Collect(maps.Keys(o.Replacements()))
+		}
 	}
-	signs, err := NewSigning(c.sample, listed)
+	signs, err := NewSigning(c.sample, listed, former...)
 	if err != nil {
 		return nil, err
 	}

@@ -1,6 +1,7 @@
 package infer
 
 import (
+	"maps"
 	"math/rand/v2"
 
 	"smppbridge/bridge/template"
@@ -31,6 +32,9 @@ type namePlace struct {
 // [恢复]. A draft is shared if two names each have at least minTexts of its texts, and a label has at
 // least half of its texts in shared drafts. One-time codes are exempt, because many senders word them alike.
 // A draft does not count as shared for a name that dominates it, so a few tests cannot hide a signature.
+//
+// The dominant name may really be a label, such as [故障] beside a rare [恢复]. It keeps counting after the
+// operator has replaced it. Otherwise the rare name would be replaced next, and both texts would read alike.
 func (s Signing) findLabels(texts []string) (map[string]bool, error) {
 	named := s.namedTexts(texts)
 	total := map[string]int{}
@@ -48,6 +52,7 @@ func (s Signing) findLabels(texts []string) (map[string]bool, error) {
 	}
 	shared := map[string]int{}
 	for _, counts := range places {
+		s.ignoreMinorFormer(counts)
 		if !isShared(counts) {
 			continue
 		}
@@ -68,7 +73,10 @@ func (s Signing) findLabels(texts []string) (map[string]bool, error) {
 func (s Signing) namedTexts(texts []string) (named []namedText) {
 	for _, text := range texts {
 		text = trimText(text)
-		if signature, _ := s.cutListed(text); signature != "" {
+		if signature, body := s.cutListed(text); signature != "" {
+			if s.former[signature] {
+				named = append(named, namedText{text, body, []string{signature}})
+			}
 			continue
 		}
 		first, rest := cutFirst(text, isName)
@@ -123,6 +131,12 @@ func trialSample(named []namedText) []string {
 		}
 	}
 	return c.sample
+}
+
+// ignoreMinorFormer deletes the former signatures that do not dominate the counted texts.
+func (s Signing) ignoreMinorFormer(counts map[string]int) {
+	all := maps.Clone(counts)
+	maps.DeleteFunc(counts, func(name string, _ int) bool { return s.former[name] && !dominates(name, all) })
 }
 
 // isShared reports whether two names each have at least minTexts texts.

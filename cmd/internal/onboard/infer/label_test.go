@@ -81,3 +81,19 @@ func TestNamesThatShareADraftAreLabels(t *testing.T) {
 		}
 	}
 }
+
+func TestRareLabelSurvivesTheReplacementOfItsCounterpart(t *testing.T) {
+	for usual, want := range map[int]string{45: "", 44: "偏高"} {
+		var texts []string
+		for i := range usual {
+			texts = append(texts, fmt.Sprintf("[正常]水泵%d的压力有变化，请留意。", i))
+		}
+		for i := range 5 {
+			texts = append(texts, fmt.Sprintf("[偏高]水泵%d的压力有变化，请留意。", i))
+		}
+		s, err := NewSigning(texts, []string{"青禾", "正常"}, "正常")
+		if got := strings.Join(s.Unlisted(), " "); err != nil || got != want {
+			t.Errorf("beside %d replaced names: signatures = %q, %v; want %q", usual, got, err, want)
+		}
+	}
+}

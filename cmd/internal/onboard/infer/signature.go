@@ -16,6 +16,7 @@ var signatureBrackets = [...][2]string{{"【", "】"}, {"[", "]"}, {"［", "］"
 // judges each text by itself.
 type Signing struct {
 	listed map[string]bool    // the site's signatures
+	former map[string]bool    // the listed signatures that the site has replaced
 	uses   map[string]nameUse // the other names at the start or the end of a text
 	labels map[string]bool    // the result of findLabels
 }
@@ -28,10 +29,14 @@ func (u nameUse) isSignature() bool { return 2*u.beaten < u.texts }
 
 // NewSigning learns how the texts use names. listed has the site's signatures, approved or not. If it
 // is empty, any name may be a signature, so names that share a wording are not taken for labels.
-func NewSigning(texts, listed []string) (s Signing, err error) {
-	s = Signing{listed: map[string]bool{}, uses: map[string]nameUse{}}
+// former has those of the listed signatures that the site has replaced.
+func NewSigning(texts, listed []string, former ...string) (s Signing, err error) {
+	s = Signing{listed: map[string]bool{}, former: map[string]bool{}, uses: map[string]nameUse{}}
 	for _, name := range listed {
 		s.listed[name] = true
+	}
+	for _, name := range former {
+		s.former[name] = true
 	}
 	s.countUses(texts)
 	if len(listed) > 0 && len(s.Unlisted()) > 0 {

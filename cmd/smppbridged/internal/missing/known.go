@@ -2,6 +2,7 @@ package missing
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"strings"
 	"unicode"
@@ -115,7 +116,8 @@ func newKnown(doc *configs.Policy, account *policy.Account, catalogs []catalog.S
 			}
 		}
 	}
-	signing, err := infer.NewSigning(texts, k.listed)
+	former := slices.Collect(maps.Keys(doc.SignatureReplacements()))
+	signing, err := infer.NewSigning(texts, k.listed, former...)
 	if err != nil {
 		return nil, err
 	}
