@@ -156,7 +156,7 @@ func hasValues(content string, m *store.Message) bool {
 }
 
 var (
-	number           = regexp.MustCompile(`\d+(?:[.,]\d+)*`) // such as 12 or 1,200.50
+	number           = regexp.MustCompile(`\d+(?:[.,．，]\d+)*`) // such as 12 or 1,200.50
 	leadingSignature = regexp.MustCompile(`^(【.*?】|\[.*?\])`)
 )
 
