@@ -77,9 +77,9 @@ type Options struct {
 	Metrics  prometheus.Registerer
 	Every    time.Duration // length of a round (default: 10 s)
 	Dial     Dial
-	// Corrected is optional. It returns the right time if the machine's clock is known to be wrong,
-	// and the zero time otherwise.
-	Corrected func() time.Time
+	// Now is the corrected clock that signs the posts (default: time.Now). DingTalk and Feishu
+	// refuse a timestamp that is off by over an hour.
+	Now func() time.Time
 }
 
 // A Notifier posts the changes of the serious problems.
@@ -109,7 +109,7 @@ func heading(words *wording.Language, node string) string {
 	return "smppbridge · " + words.Text("frame.node", node)
 }
 
-// Test posts a test from any node. It uses only o.Config, o.Node, o.Dial and o.Corrected.
+// Test posts a test from any node. It uses only o.Config, o.Node, o.Dial and o.Now.
 func Test(ctx context.Context, o Options) error {
 	words := languageOf(o.Config)
 	return post(ctx, o, heading(words, o.Node)+"\n\n"+words.Text("notify.test"))

@@ -43,7 +43,10 @@ func post(ctx context.Context, o Options, text string) error {
 	}
 	client := httpcall.New(httpcall.Config{Proxy: proxy, Dial: o.Dial, Timeout: answerWithin})
 	defer client.CloseIdleConnections()
-	req, err := newRequest(ctx, robot, text, o.signingTime())
+	if o.Now == nil {
+		o.Now = time.Now
+	}
+	req, err := newRequest(ctx, robot, text, o.Now())
 	if err != nil {
 		return textfile.Errorf("the robot's URL cannot be used")
 	}
@@ -69,16 +72,6 @@ func post(ctx context.Context, o Options, text string) error {
 		return err
 	}
 	return nil
-}
-
-// signingTime returns the timestamp of a post. DingTalk and Feishu refuse one that is off by over an hour.
-func (o Options) signingTime() time.Time {
-	if o.Corrected != nil {
-		if now := o.Corrected(); !now.IsZero() {
-			return now
-		}
-	}
-	return time.Now()
 }
 
 func newRequest(ctx context.Context, robot nodefiles.Robot, text string, now time.Time) (*http.Request, error) {
