@@ -17,8 +17,8 @@ import (
 const ErrCodeExpired = errcode.Expired
 
 // MaySubmit decides whether to accept a submit_sm. It checks the fields, the template, the
-// phone number, the opt-out list, the budget and any pauses. It overwrites msg with the message
-// to store.
+// phone number, the blocklist, the opt-out list, the budget and any pauses. It overwrites msg with
+// the message to store.
 //
 // A cap is a limit on messages per period. The result "caps" is a bit set of the caps that
 // apply to the message. Any error is, or wraps, a *smpp.StatusError with the reason for the refusal.
@@ -94,6 +94,11 @@ type End struct {
 func (c *Current) MaySend(p *Policy, m *store.Message, s *store.Status, now time.Time) (*Template, RouteChoice, *End) {
 	if m.Expires != 0 && now.UnixMilli() >= m.Expires {
 		return nil, RouteChoice{}, expired(s)
+	}
+	// This check precedes the match, so that a long text without a template is not kept.
+	if c.isBlocked(m.Phone) {
+		c.metrics.optRefused.Inc()
+		return nil, RouteChoice{}, &End{store.EndRejected, errcode.OptedOut}
 	}
 	matchedNow := m.TemplateCode == ""
 	t, routes, err := p.TemplateAndRoutes(m)

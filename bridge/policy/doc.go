@@ -37,6 +37,7 @@
 //	template.go      May the template be sent to this number?
 //	dedupe.go        Which digest will identify a duplicate of this message?
 //	pauses.go        Has an operator paused the template?
+//	blocklist.go     Has an operator blocked the number?
 //	optout.go        Has the recipient opted out of such messages?
 //	budget.go        Is the account's budget spent?
 //	limits.go        Which caps apply to the message?

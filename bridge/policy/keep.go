@@ -91,6 +91,11 @@ func (c *Current) offerToKeep(a *Account, msg *store.Message, err, fault error) 
 	if fault != nil || !a.reaches(msg) || c.destinationError(a, msg) != nil {
 		return 0, refusal
 	}
+	// A refusal for the missing template would count as a lost message, and raise an alert.
+	if err := c.blockError(msg.Phone); err != nil {
+		c.metrics.optRefused.Inc()
+		return 0, err
+	}
 	return kept.Caps, &kept.Offer{Refusal: refusal}
 }
 

@@ -42,7 +42,7 @@ func newPolicyMetrics(reg prometheus.Registerer, streaks *streak.Counts, pauseKi
 			Help: "Opt-outs and opt-ins, by origin: a message from the phone or an operator."}, []string{"choice", "by"}),
 		optRefused: f.NewCounter(prometheus.CounterOpts{
 			Name: "smppbridge_bridge_optout_refused_total",
-			Help: "Messages that were not sent because the recipient has opted out."}),
+			Help: "Messages that were not sent because the recipient has opted out or is blocked."}),
 	}
 	for _, kind := range pauseKinds {
 		m.paused.WithLabelValues(kind)
