@@ -320,6 +320,9 @@ type Block struct {
 // Blocks lists the blocks of one phone.
 type Blocks struct {
 	Blocks []Block `json:"blocks"`
+	// Phone is the masked number. It is empty if the blocklist would refuse the number as incomplete.
+	Phone        string    `json:"phone,omitempty"`
+	BlockedSince time.Time `json:"blocked_since,omitzero"` // set if the number is on the blocklist, which applies to all accounts
 }
 
 // An UnblockRequest is the body of POST /v1/phones/unblock.

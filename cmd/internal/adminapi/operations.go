@@ -122,8 +122,13 @@ var (
 	RemoveDeadNumbers = define[DeadNumbersRequest, DeadNumbersRemoved](Spec{Pattern: "POST /v1/dead-numbers", ID: "removeDeadNumbers", Role: Operate,
 		Limited: AccountInBody, BadBody: `the body must be a JSON object with "account", and 1 to 100 phone numbers in "remove"`,
 		Summary: "Remove dead numbers"})
+	ListBlocklist = define[Empty, Blocklist](Spec{Pattern: "GET /v1/blocklist", ID: "listBlocklist", Role: View,
+		Query: "limit after full", Summary: "List the phone numbers that are blocked for all accounts"})
+	ChangeBlocklist = define[BlocklistRequest, BlocklistChanged](Spec{Pattern: "POST /v1/blocklist", ID: "changeBlocklist", Role: Operate, MaxBody: 64 << 10,
+		BadBody: `the body must be a JSON object with 1 to 1000 phone numbers in either "add" or "remove"`,
+		Summary: "Block or unblock phone numbers for all accounts. A block also stops one-time codes."})
 	ListBlocks = define[BlocksRequest, Blocks](Spec{Pattern: "POST /v1/phones/blocks", ID: "listBlocks", Role: View, Audit: Searches,
-		Limited: Filtered, Summary: "List the opt-outs and dead numbers of one phone, for all accounts"})
+		Limited: Filtered, Summary: "List the opt-outs and dead numbers of one phone for all accounts, and its entry in the blocklist"})
 	Unblock = define[UnblockRequest, Blocks](Spec{Pattern: "POST /v1/phones/unblock", ID: "unblock", Role: Operate,
 		Limited: AccountInBody, Required: "account kind", Summary: "End an opt-out or a dead number of one phone"})
 	SendTest = define[TestMessage, TestSent](Spec{Pattern: "POST /v1/accounts/{id}/test", ID: "sendTest", Role: Operate, MaxBody: 64 << 10, Timeout: time.Minute,

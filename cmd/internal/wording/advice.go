@@ -224,10 +224,19 @@ func hasWrongLength(r refused.Record) bool {
 	return r.Reason == refusal.NumberNotAllowed.Name && strings.HasSuffix(r.Detail, "a mainland mobile number has 11")
 }
 
+// isBlocked reports whether r was refused because of the blocklist. A block has the reason of an
+// opt-out, so only the detail tells them apart.
+func isBlocked(r refused.Record) bool {
+	return r.Detail == Languages()[English].Text("detail.blocked")
+}
+
 // RefusalSentence explains why a submit was refused.
 func (l *Language) RefusalSentence(r refused.Record) string {
 	if hasWrongLength(r) {
 		return l.Text("refusal.wrong_length")
+	}
+	if isBlocked(r) {
+		return l.Text("blocklist.refusal")
 	}
 	return l.Word("refusal."+r.Reason, cmp.Or(r.Sentence, r.Reason))
 }

@@ -46,6 +46,7 @@
 'Check the configuration of a node': '检查节点配置'
 'Show delivery statistics, or the reasons why messages failed': '统计送达情况或失败原因'
 'List or remove the phone numbers that are refused as nonexistent': '查看空号名单，或将号码移出'
+'Block all messages to a phone number, from all accounts': '屏蔽号码（黑名单），所有账号都不再向其发送'
 'Check whether a node can work on this machine, and say what to do': '检查本机能否运行节点，并给出处理建议'
 'Move a node''s clients and leadership to other nodes': '排空节点，将客户端和主节点角色移交给其他节点'
 'Search the message history (journal), or export it': '查找或导出短信记录'
@@ -197,6 +198,20 @@
 'List the bound sessions of all nodes, or only those of one account. You can send the command to any node. PENDING is the number of the client''s requests without a response, and the session''s window.': |-
   列出所有节点上已绑定的会话，也可只看某个账号。可对任意节点执行。
   “待应答”是客户端尚未得到响应的请求数，以及会话的滑动窗口。
+
+# blocklist
+'A blocked number gets no messages from any account, including one-time codes (OTPs), until you unblock it. To stop only an account''s promotional messages, use "smppctl optout".': |-
+  解除屏蔽之前，所有账号都不会向已屏蔽的号码发送短信，包括验证码。
+  如果只想停发某个账号的推广短信，请使用 smppctl optout。
+'Clients see a block as an opt-out. A submit is refused with ESME_RINVDSTADR, and a waiting message fails with err:107 when it is due.': |-
+  对客户端而言，屏蔽与退订相同：提交会被拒绝，状态为 ESME_RINVDSTADR；
+  等待中的短信到发送时间后失败，回执为 err:107。
+'List the blocked phone numbers, with the time of each block': '列出已屏蔽的号码和屏蔽时间'
+'Block phone numbers': '屏蔽号码'
+'Block phone numbers for all accounts. One-time codes (OTPs) stop too. Begin a number outside mainland China with + and its country code. If one number is invalid, none is blocked.': |-
+  对所有账号屏蔽号码，验证码也会停发。境外号码请加上 + 和国家代码。
+  只要有一个号码无效，就不会屏蔽任何号码。
+'Unblock phone numbers; their opt-outs still apply': '解除屏蔽；这些号码的退订仍然有效'
 
 # cancel
 'Cancel the messages of an ESME account that wait to be sent or wait for their remaining parts. Use --template, --class, --route and --before to select only some of them.': |-
@@ -472,11 +487,11 @@
 'show full phone numbers, and export stored texts; the node logs the request': '显示完整手机号，并导出已保存的内容；节点会记录此次请求'
 
 # forget
-'Hide the messages, incoming messages and refused submits of a phone number on all nodes. With --now, also erase them from the journal. If that is not possible yet, for example for lack of disk space, the command says why and exits with 1, and the node tries again each minute. The number is also removed from all lists of dead (nonexistent) numbers. Opt-outs and bills stay. Later messages are recorded as usual. This cannot be undone.': |-
+'Hide the messages, incoming messages and refused submits of a phone number on all nodes. With --now, also erase them from the journal. If that is not possible yet, for example for lack of disk space, the command says why and exits with 1, and the node tries again each minute. The number is also removed from all lists of dead (nonexistent) numbers. Opt-outs, blocks and bills stay. Later messages are recorded as usual. This cannot be undone.': |-
   在所有节点上隐藏某个手机号的短信、上行短信和被拒绝的提交。
   加 --now 还会将它们从短信记录中删除。如果暂时无法删除（例如磁盘空间不足），
   命令会说明原因，退出码为 1，节点每分钟重试一次。
-  该号码也会移出所有空号名单。退订名单和账单不变，此后的短信照常记录。
+  该号码也会移出所有空号名单。退订名单、黑名单和账单不变，此后的短信照常记录。
   此操作无法撤销。
 'The command counts the messages and asks for confirmation. With "-" as PHONE, it reads the number from standard input, and needs --yes.': '先统计条数并请您确认。PHONE 为 - 时从标准输入读取号码，此时须加 --yes。'
 'erase the records immediately instead of at the end of their retention': '立即删除记录，不等保留期结束'

@@ -8,7 +8,7 @@ staff.carrier: ["Do not resend until the customer has solved the problem with th
 staff.minute_limit: ["Do not resend at once. Wait one minute for each message that is still waiting for this phone number.", "请勿立即重发。该手机号每有一条更早的短信在等待，限制就多持续一分钟。"]
 staff.hour_limit: ["Do not resend at once. The limit can last an hour.", "请勿立即重发，该限制可能持续一小时。"]
 staff.day_limit: ["Do not resend at once. The limit can last a day.", "请勿立即重发，该限制可能持续一天。"]
-staff.opted_out: ["Do not resend. If the customer wants these messages again, run smppctl optout remove PHONE --account {1}. Afterwards, the customer can request a new message. This record stays unchanged.", "请勿重发。如果客户希望恢复接收，请运行 smppctl optout remove 手机号 --account {1}。之后客户可重新获取，本条记录不会随之改变。"]
+staff.opted_out: ["Do not resend. The number has opted out, or an operator has blocked it. If the customer wants these messages again, run smppctl optout remove PHONE --account {1} for an opt-out, or smppctl blocklist remove PHONE for a block. Afterwards, the customer can request a new message. This record stays unchanged.", "请勿重发。该号码已退订，或已被操作员屏蔽。如果客户希望恢复接收，解除退订请运行 smppctl optout remove 手机号 --account {1}，解除屏蔽请运行 smppctl blocklist remove 手机号。之后客户可重新获取，本条记录不会随之改变。"]
 staff.opted_out_remotely: ["Do not resend. The carrier or the provider holds this opt-out. If the customer wants these messages again, ask the provider's support to remove it.", "请勿重发。该退订记录在运营商或服务商处。如果客户希望恢复接收，请联系服务商解除。"]
 staff.blocked: ["Ask the provider's support to unblock the phone number. Until then, contact the customer in another way.", "请联系服务商将该手机号移出黑名单。在此之前，请通过其他方式联系客户。"]
 staff.no_template: ["If the text used to work, check smppctl policy history. Otherwise, get the exact text from the application's team, and compare it with the account's templates: smppctl template explain --account {1} TEXT", "如果该内容以前可以发送，请查看 smppctl policy history。否则请向业务系统索取原文，并与该账号的模板比对：smppctl template explain --account {1} 原文"]
@@ -88,7 +88,7 @@ customer.advice.minute_limit: ["Several messages were requested in a short time.
 customer.advice.fixed: ["We are sorry. The cause was on our side and has ended. Please request a new message.", "非常抱歉，当时是我方的原因，现已恢复。请重新获取。"]
 customer.advice.hour_limit: ["Your number has received too many messages. You may have to wait an hour before you request another one.", "您的号码接收短信过于频繁，可能需要等待一小时再获取。"]
 customer.advice.day_limit: ["Your number has received too many messages. You may have to wait a day before you request another one.", "您的号码接收短信过于频繁，可能需要等待一天再获取。"]
-customer.advice.opted_out: ["At that time, your number was unsubscribed from these messages.", "当时您的号码已退订此类短信。"]
+customer.advice.opted_out: ["At that time, your number was unsubscribed from these messages, or we had stopped sending to it.", "当时您的号码已退订此类短信，或我们已停止向该号码发送短信。"]
 customer.advice.blocked: ["Our SMS provider has blocked your number, so a new request will fail too. We must contact the provider.", "您的号码已被短信服务商屏蔽，重新获取也无法送达，需要我方联系服务商处理。"]
 customer.advice.content: ["We are sorry. We must correct the message before it can be sent.", "非常抱歉，这条短信需要我方修正后才能发送。"]
 customer.advice.our_side: ["We are sorry. The problem was on our side. A new request works only after we have fixed it.", "非常抱歉，这是我方的故障，排除后才能发送。"]
@@ -112,7 +112,7 @@ customer.advice.phone_limit: ["Your number has received too many messages. A new
 
 # In the console, these steps name a page or a button instead of a command.
 staff.dead_number.console: ["Check the phone number with the customer. If it is in use, search for the full number and choose “Unblock the number…” for {1}.", "请与客户核对手机号。如果号码仍在使用，请搜索完整手机号，在账号 {1} 处选择“移出空号名单…”。"]
-staff.opted_out.console: ["Do not resend. If the customer wants these messages again, search for the full number and choose “End the opt-out…” for {1}. Afterwards, the customer can request a new message. This record stays unchanged.", "请勿重发。如果客户希望恢复接收，请搜索完整手机号，在账号 {1} 处选择“解除退订…”。之后客户可重新获取，本条记录不会随之改变。"]
+staff.opted_out.console: ["Do not resend. The number has opted out, or an operator has blocked it. If the customer wants these messages again, search for the full number, and choose “End the opt-out…” for {1} or “Unblock this number…”. Afterwards, the customer can request a new message. This record stays unchanged.", "请勿重发。该号码已退订，或已被操作员屏蔽。如果客户希望恢复接收，请搜索完整手机号，在账号 {1} 处选择“解除退订…”，或选择“解除屏蔽…”。之后客户可重新获取，本条记录不会随之改变。"]
 staff.no_template.console: ["If the text used to work, check the versions on the page Policy. Otherwise, an admin can collect the messages on the page “Moving a system” of the account {1}.", "如果该内容以前可以发送，请查看“策略”页的历史版本。否则可由管理员在账号 {1} 的“迁移旧系统”页收集这些短信。"]
 staff.quota.console: ["Wait until the limit resets, or ask an operator to raise it. See the account's page, and “Settings…” in its menu “Manage”.", "请等待限额重置，或请操作员提高限额，参见该账号的页面及“管理”菜单中的“设置…”。"]
 staff.paused.console: ["Ask an operator when the pause ends. Overview lists the pauses.", "请向操作员确认何时恢复。“概览”页列有当前的暂停。"]

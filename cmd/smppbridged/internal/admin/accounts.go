@@ -102,7 +102,7 @@ func (s *Server) unmatched(r request, _ empty) (out adminapi.UnmatchedTexts, err
 	return out, err
 }
 
-// A numberQuery selects one page from an account's list of phone numbers.
+// A numberQuery selects one page from a list of phone numbers.
 type numberQuery struct {
 	account, after string
 	limit          int
@@ -110,11 +110,18 @@ type numberQuery struct {
 	cursors        access.Cursors
 }
 
+// readNumberQuery is like readNumberPage, for the list of one account.
 func (s *Server) readNumberQuery(r request) (q numberQuery, err error) {
-	q.account, q.full = r.Query("account"), r.Query("full") == "true"
-	if q.account == "" {
+	if r.Query("account") == "" {
 		return q, badRequest("account is missing: set it to a system_id")
 	}
+	q, err = s.readNumberPage(r)
+	q.account = r.Query("account")
+	return q, err
+}
+
+func (s *Server) readNumberPage(r request) (q numberQuery, err error) {
+	q.full = r.Query("full") == "true"
 	if !q.full && r.Caller().LoggedIn {
 		// A page cursor contains an unmasked phone number, so encrypt the cursor.
 		q.cursors = s.cursors
@@ -222,15 +229,21 @@ func (s *Server) removeDeadNumbers(r request, req adminapi.DeadNumbersRequest) (
 		}
 		put.Items = append(put.Items, deadnumbers.Removal(req.Account, phone))
 	}
-	ctx, cancel := context.WithTimeout(r.Context(), commitWithin)
+	out.Removed, err = s.putRecords(r.Context(), put)
+	return out, err
+}
+
+// putRecords commits records, and waits until this node has them. It counts the changed ones.
+func (s *Server) putRecords(ctx context.Context, put *store.Put) (count int, err error) {
+	ctx, cancel := context.WithTimeout(ctx, commitWithin)
 	defer cancel()
 	result, err := s.Cluster.Propose(ctx, put)
 	if done, ok := result.(*store.PutResult); ok {
 		for _, changed := range done.Changed {
 			if changed {
-				out.Removed++
+				count++
 			}
 		}
 	}
-	return out, errors.Join(err, s.Cluster.Sync(ctx))
+	return count, errors.Join(err, s.Cluster.Sync(ctx))
 }

@@ -173,6 +173,8 @@ func (s *Server) Routes() *http.ServeMux {
 	handle(m, adminapi.ChangeOptOuts, s.changeOptOuts)
 	handle(m, adminapi.ListDeadNumbers, s.deadNumbers)
 	handle(m, adminapi.RemoveDeadNumbers, s.removeDeadNumbers)
+	handle(m, adminapi.ListBlocklist, s.blocklist)
+	handle(m, adminapi.ChangeBlocklist, s.changeBlocklist)
 	handle(m, adminapi.ListBlocks, s.blocks)
 	handle(m, adminapi.Unblock, s.unblock)
 	handle(m, adminapi.SendTest, s.sendTest)

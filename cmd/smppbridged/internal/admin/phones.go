@@ -51,12 +51,17 @@ func (s *Server) sendTest(r request, req adminapi.TestMessage) (out adminapi.Tes
 	return out, nil
 }
 
-// blocks lists the opt-outs and dead numbers of one phone, for all accounts of the caller.
+// blocks lists the opt-outs and dead numbers of one phone, for all accounts of the caller. It also
+// tells every caller whether the phone is on the blocklist.
 func (s *Server) blocks(r request, req adminapi.BlocksRequest) (adminapi.Blocks, error) {
 	out := adminapi.Blocks{Blocks: []adminapi.Block{}}
 	typed, err := s.phoneOf(r, req)
 	if err != nil {
 		return out, err
+	}
+	if phone, since := s.findOnBlocklist(typed); phone != "" {
+		out.Phone = bridge.MaskNumber(phone)
+		out.BlockedSince = since
 	}
 	accounts, now := s.policyOf(r).Accounts, s.Cluster.Now()
 	for i := range accounts {

@@ -34,6 +34,7 @@ var excused = map[string]string{
 	"listIncoming after":             "each page has its own entry",
 	"listOptOuts after":              "the cursor contains a phone number",
 	"listDeadNumbers after":          "the cursor contains a phone number",
+	"listBlocklist after":            "the cursor contains a phone number",
 }
 
 func TestEachFieldIsRecordedOrExcused(t *testing.T) {

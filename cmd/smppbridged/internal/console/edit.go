@@ -57,6 +57,7 @@ func (c *Console) addFormPages() {
 	c.handle("GET /test", adminapi.Operate, testPage)
 	c.handle("POST /test", adminapi.Operate, testPage)
 	c.handle("POST /messages/unblock", adminapi.Operate, unblockPhone)
+	c.handle("POST /blocklist", adminapi.Operate, changeBlocklist)
 }
 
 // A link is a button that opens a page.

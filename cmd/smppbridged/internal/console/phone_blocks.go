@@ -1,6 +1,10 @@
 package console
 
 import (
+	"cmp"
+	"net/http"
+	"time"
+
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/wording"
 	"smppbridge/store/journal"
@@ -9,8 +13,10 @@ import (
 // phoneBlocks lists the accounts that do not send to a phone. It is the data of the HTML template
 // "phone-blocks".
 type phoneBlocks struct {
-	Rows  []blockRow
-	Error error
+	BlockedSince string // empty unless the phone is on the blocklist
+	Blocklist    *panel // blocks or unblocks the phone; nil if the number is incomplete
+	Rows         []blockRow
+	Error        error
 }
 
 type blockRow struct {
@@ -25,25 +31,84 @@ func newPhoneBlocks(r *request, of adminapi.BlocksRequest) *phoneBlocks {
 	}
 	found, err := adminapi.ListBlocks.Call(r.Context(), r, of, nil)
 	blocks := &phoneBlocks{Error: err}
+	isBlocked := !found.BlockedSince.IsZero()
+	if isBlocked {
+		blocks.BlockedSince = wording.FormatTime(found.BlockedSince, time.DateTime) // A block can last for years.
+	}
+	if found.Phone != "" {
+		blocks.Blocklist = newBlocklistPanel(r, of, found)
+	}
 	for _, b := range found.Blocks {
 		label := r.t("block.end." + b.Kind)
+		effect := r.t("block.effect."+b.Kind, b.Account)
+		if isBlocked {
+			effect = r.t("blocklist.remains")
+		}
 		blocks.Rows = append(blocks.Rows, blockRow{b, panel{
-			Label: label + "…", Effect: r.t("block.effect."+b.Kind, b.Account), Button: label, URL: "/messages/unblock", Allowed: r.canOperate(),
+			Label: label + "…", Effect: effect, Button: label, URL: "/messages/unblock", Allowed: r.canOperate(),
 			Hidden: map[string]string{"phone": of.Phone, "same_phone": of.SamePhone, "account": b.Account, "kind": b.Kind},
 		}})
 	}
 	return blocks
 }
 
+// newBlocklistPanel offers to block a phone, or to unblock a blocked one.
+func newBlocklistPanel(r *request, of adminapi.BlocksRequest, found adminapi.Blocks) *panel {
+	change := "add"
+	if !found.BlockedSince.IsZero() {
+		change = "remove"
+	}
+	key := "blocklist." + change
+	phone := cmp.Or(of.Phone, found.Phone)
+	return &panel{
+		Label: r.t(key + ".label"), Effect: r.t(key+".effect", phone), Button: r.t(key+".button", phone),
+		URL: "/blocklist", Danger: change == "add", Allowed: r.canOperate(),
+		Hidden: map[string]string{"change": change, "phone": phone, "same_phone": of.SamePhone},
+	}
+}
+
+func changeBlocklist(r *request) error {
+	phone := r.PostFormValue("phone")
+	req := adminapi.BlocklistRequest{SamePhone: r.PostFormValue("same_phone")}
+	var v doneView
+	switch r.PostFormValue("change") {
+	case "add":
+		req.Add = []string{phone}
+		v = doneView{Heading: r.t("blocklist.add.done", phone), Lead: r.t("blocklist.added")}
+	case "remove":
+		req.Remove = []string{phone}
+		v = doneView{Heading: r.t("blocklist.remove.done", phone), Lead: r.t("blocklist.removed")}
+	}
+	_, err := adminapi.ChangeBlocklist.Call(r.Context(), changing{r}, req, nil)
+	if statusOf(err) == http.StatusBadRequest {
+		return r.refuse(http.StatusBadRequest, "blocklist.need_number")
+	}
+	if err != nil {
+		return err
+	}
+	return r.showPhoneDone(v, adminapi.BlocksRequest{Phone: phone, SamePhone: req.SamePhone})
+}
+
 func unblockPhone(r *request) error {
 	req := adminapi.UnblockRequest{Account: r.PostFormValue("account"), Kind: r.PostFormValue("kind")}
 	req.Phone, req.SamePhone = r.PostFormValue("phone"), r.PostFormValue("same_phone")
-	if _, err := adminapi.Unblock.Call(r.Context(), changing{r}, req, nil); err != nil {
+	remaining, err := adminapi.Unblock.Call(r.Context(), changing{r}, req, nil)
+	if err != nil {
 		return err
 	}
-	v := doneView{Heading: r.t("block.done." + req.Kind), Lead: r.t("block.next", req.Account), Search: req.Phone}
-	if req.SamePhone != "" {
-		v.Links = []link{r.linkTo(messagesURL(journal.Filter{SamePhone: req.SamePhone}), "block.back")}
+	v := doneView{Heading: r.t("block.done." + req.Kind), Lead: r.t("block.next", req.Account)}
+	if !remaining.BlockedSince.IsZero() {
+		v.Lead = r.t("blocklist.remains")
+	}
+	return r.showPhoneDone(v, req.BlocksRequest)
+}
+
+// showPhoneDone shows the result of a change, with a way back to the phone's page.
+func (r *request) showPhoneDone(v doneView, of adminapi.BlocksRequest) error {
+	if of.SamePhone != "" {
+		v.Links = []link{r.linkTo(messagesURL(journal.Filter{SamePhone: of.SamePhone}), "block.back")}
+	} else {
+		v.Search = of.Phone
 	}
 	return r.showDone(v)
 }

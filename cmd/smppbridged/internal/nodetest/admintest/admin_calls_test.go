@@ -78,6 +78,9 @@ var adminCalls = []adminCall{
 	{"operate", 200, `GET /v1/optouts?account=test&full=true`},
 	{"view", 200, `GET /v1/dead-numbers?account=test`},
 	{"operate", 200, `GET /v1/dead-numbers?account=test&full=true`},
+	{"operate", 200, `POST /v1/blocklist {"add":["13700000009"]}`},
+	{"view", 200, `GET /v1/blocklist`},
+	{"operate", 200, `GET /v1/blocklist?full=true`},
 	{"operate", 200, `POST /v1/dead-numbers {"account":"test","remove":["PHONE"]}`},
 
 	{"operate", 200, `POST /v1/pause`},

@@ -32,7 +32,7 @@ func TestConsoleRoles(t *testing.T) {
 			viewer.Browse(403, path, "", "").Shows(needsOperate)
 		}
 		for path := range strings.FieldsSeq(`/pause /resume /accounts/test/cancel /accounts/test/record
-		/messages/unblock /messages/resend /messages/redeliver /messages/0000000001`) {
+		/messages/unblock /blocklist /messages/resend /messages/redeliver /messages/0000000001`) {
 			viewer.Browse(403, path, "", "").Shows(needsOperate)
 		}
 		operator.Browse(403, "/accounts/test/secret", "", "").Shows("needs the role “admin”")

@@ -21,6 +21,7 @@ import (
 // keepForgotten lists the views that still show a forgotten number, as the manual says.
 var keepForgotten = []string{
 	"GET /v1/optouts",          // the person must stay protected
+	"GET /v1/blocklist",        // likewise
 	"GET /v1/audit",            // the proof that the request was carried out; masked
 	"GET /v1/cluster/snapshot", // backups
 	"GET /v1/journal/days/",
