@@ -65,6 +65,7 @@ func (r *chineseReader) readRecipientCommands() {
 	r.write("optouts.csv", "手机号\n13800130021\n+85251234567\n")
 	r.write("damaged.csv", "1.38E+10\n")
 	r.readAll("optout add --account shop 13800130020", "optout add --account shop 1.38E+10", "optout import --account shop DIR/damaged.csv",
+		"blocklist add 13800130022", "blocklist list", "blocklist remove 13800130022",
 		"price set otp=0.05 --dry-run", "top --by 号码")
 	r.readCommand("forget 13800130020", "no")
 	r.readCommand("forget 13800130020 --now", "yes")

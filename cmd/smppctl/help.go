@@ -59,7 +59,7 @@ func groupCommands(root *cobra.Command) {
 		{"Find and count messages:", "find where count compare bill incoming reconcile"},
 		{"Investigate problems:", "trace loglevel uncertain outcomes audit"},
 		{"Pause and resume sending:", "pause resume pauses cancel"},
-		{"Handle requests of recipients:", "optout dead-numbers forget"},
+		{"Handle requests of recipients:", "optout blocklist dead-numbers forget"},
 		{"Maintain nodes:", "backup cluster drain undrain journal"},
 	} {
 		root.AddGroup(&cobra.Group{ID: group.title, Title: group.title})

@@ -30,6 +30,7 @@
 //	smppctl reconcile 20261120
 //	smppctl trace --account bank-otp --for 60s
 //	smppctl optout list --account bank-promo
+//	smppctl blocklist add 13900000000
 //	smppctl cluster status
 //	smppctl backup /backup --schedule
 //
@@ -125,7 +126,7 @@ func newRoot() *cobra.Command {
 	root.AddCommand(investigatecmd.NewTrace(), investigatecmd.NewLogLevel(), investigatecmd.NewUncertain(), investigatecmd.NewOutcomes(),
 		investigatecmd.NewAuditLog())
 	root.AddCommand(pausecmd.NewPause(), pausecmd.NewResume(), pausecmd.NewPauses(), pausecmd.NewCancel())
-	root.AddCommand(optoutcmd.NewOptOut(), optoutcmd.NewDeadNumbers())
+	root.AddCommand(optoutcmd.NewOptOut(), optoutcmd.NewBlocklist(), optoutcmd.NewDeadNumbers())
 	root.AddCommand(clustercmd.NewCluster(), clustercmd.NewDrain(), clustercmd.NewUndrain(), backupcmd.NewBackup())
 	root.AddCommand(newVersion(), buildinfo.ManCommand())
 	root.InitDefaultCompletionCmd()

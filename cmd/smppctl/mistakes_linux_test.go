@@ -12,6 +12,7 @@ func TestErrorsAreRewordedOnlyOnATerminal(t *testing.T) {
 	n.run("account set test rate=9")
 	for _, c := range []struct{ args, onTerminal, inPipe string }{
 		{"optout add 13800138000 12 --account test", "第 2 个号码", "number 2 of the list"},
+		{"blocklist add 13800138000 1390013900", "第 2 个号码不是完整的手机号", "number 2 of the list"},
 		{"optout list --account tset", "smppctl accounts", "no such account"},
 		{"forget 12", "完整的手机号", "phone must be"},
 		{"resume account test", "账号 test 未暂停", "is not paused"},

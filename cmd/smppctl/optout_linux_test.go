@@ -37,7 +37,7 @@ func TestOptOutNamesTheClassesThatStop(t *testing.T) {
 	follow("classes: promotion.", "Still sent: notice, otp.")
 	refusal, _ := n.output("send --wait 0s --text 你好 --account shop --phone 13800138000 --addr " + n.addrs["SMPP"])
 	wantParts(t, refusal, "status=0x0000000B")
-	follow("classes: promotion, notice.", "Still sent: otp.", "log in")
+	follow("classes: promotion, notice.", "Still sent: otp.", "log in", "smppctl blocklist add")
 	if out := n.onTerminal(add + "shop"); !strings.HasSuffix(strings.TrimSpace(out), "promotion, notice, otp.") {
 		t.Errorf("output = %q, want no advice when all classes stop", out)
 	}

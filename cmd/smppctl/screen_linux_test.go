@@ -122,6 +122,8 @@ func TestMistakesGetAPointer(t *testing.T) {
 		"account passwd a hunter2":         "  smppctl account password\n",
 		"account hunter2":                  "add, list, password, remove, set",
 		"optout export":                    "  smppctl optout list\n",
+		"blacklist add 13800138000":        "  smppctl blocklist",
+		"block 13800138000":                "  smppctl blocklist",
 		"find --acount=hunter2":            "  --account\n",
 		"find -account a":                  "  --account\n",
 		"find --status failed":             "  --state\n",

@@ -9,15 +9,16 @@ import (
 // commonRefusals maps a key of words/mistakes.yaml to the refusal of a mistyped argument.
 // The submatches are the arguments of the sentence.
 var commonRefusals = map[string]*regexp.Regexp{
-	"mistake.account":    regexp.MustCompile(`^the node answers 404 Not Found: no such account$`),
-	"mistake.number":     regexp.MustCompile(`^the node answers 400 Bad Request: number (\d+) of the list is not a mobile number$`),
-	"mistake.phone":      regexp.MustCompile(`^the node answers 400 Bad Request: invalid query: phone must be a whole mainland `),
-	"mistake.state":      regexp.MustCompile(`^the node answers 400 Bad Request: invalid query: state must be (.+) or (.+)$`),
-	"mistake.time":       regexp.MustCompile(`\b(since|before):? ".*" is neither a time `),
-	"mistake.file":       regexp.MustCompile(`^(?:open configuration: )?open ((?:[^:]|:\S)+): no such file or directory$`),
-	"mistake.pause_kind": regexp.MustCompile(`: invalid pause; use account, `),
-	"mistake.prefix":     regexp.MustCompile(`: invalid pause; write the account and the prefix `),
-	"mistake.last_node":  regexp.MustCompile(`^the node answers 409 Conflict: no other node accepts messages(.*); start or undrain `),
+	"mistake.account":     regexp.MustCompile(`^the node answers 404 Not Found: no such account$`),
+	"mistake.number":      regexp.MustCompile(`^the node answers 400 Bad Request: number (\d+) of the list is not a mobile number$`),
+	"mistake.full_number": regexp.MustCompile(`^the node answers 400 Bad Request: number (\d+) of the list is not a full mobile number; `),
+	"mistake.phone":       regexp.MustCompile(`^the node answers 400 Bad Request: invalid query: phone must be a whole mainland `),
+	"mistake.state":       regexp.MustCompile(`^the node answers 400 Bad Request: invalid query: state must be (.+) or (.+)$`),
+	"mistake.time":        regexp.MustCompile(`\b(since|before):? ".*" is neither a time `),
+	"mistake.file":        regexp.MustCompile(`^(?:open configuration: )?open ((?:[^:]|:\S)+): no such file or directory$`),
+	"mistake.pause_kind":  regexp.MustCompile(`: invalid pause; use account, `),
+	"mistake.prefix":      regexp.MustCompile(`: invalid pause; write the account and the prefix `),
+	"mistake.last_node":   regexp.MustCompile(`^the node answers 409 Conflict: no other node accepts messages(.*); start or undrain `),
 }
 
 // explainRefusal returns a sentence that replaces a common refusal, or "" for any other error.

@@ -25,7 +25,7 @@ func NewForget() *cobra.Command {
 also erase them from the journal. If that is not possible yet, for example for lack of disk space,
 the command says why and exits with 1, and the node tries again each minute.
 The number is also removed from all lists of dead (nonexistent) numbers.
-Opt-outs and bills stay. Later messages are recorded as usual. This cannot be undone.
+Opt-outs, blocks and bills stay. Later messages are recorded as usual. This cannot be undone.
 
 The command counts the messages and asks for confirmation. With "-" as PHONE, it reads the number from
 standard input, and needs --yes.`,

@@ -1,5 +1,5 @@
-// Package optoutcmd has the commands for the numbers that an account must not send to: optout and
-// dead-numbers.
+// Package optoutcmd has the commands for the numbers that an account must not send to: optout,
+// blocklist and dead-numbers.
 package optoutcmd
 
 import (
@@ -106,12 +106,8 @@ func (f *optOutFlags) list(cmd *cobra.Command) error {
 // set adds phone numbers to the opt-out list, or removes them from it.
 func (f *optOutFlags) set(cmd *cobra.Command, req adminapi.OptOutRequest) error {
 	for _, numbers := range [][]string{req.Add, req.Remove} {
-		for i, typed := range numbers {
-			number, err := numberlist.Clean(typed)
-			if err != nil {
-				return cli.ScreenErrorf(cmd, "number %d of the list: %w", i+1, err)
-			}
-			numbers[i] = number
+		if err := cleanNumbers(cmd, numbers); err != nil {
+			return err
 		}
 	}
 	changed, err := f.change(cmd.Context(), req)
@@ -122,6 +118,18 @@ func (f *optOutFlags) set(cmd *cobra.Command, req adminapi.OptOutRequest) error 
 		return err
 	}
 	return f.printEffect(cmd)
+}
+
+// cleanNumbers applies [numberlist.Clean] to each number, in place.
+func cleanNumbers(cmd *cobra.Command, numbers []string) error {
+	for i, typed := range numbers {
+		number, err := numberlist.Clean(typed)
+		if err != nil {
+			return cli.ScreenErrorf(cmd, "number %d of the list: %w", i+1, err)
+		}
+		numbers[i] = number
+	}
+	return nil
 }
 
 func printChanged(cmd *cobra.Command, changed, total int) error {

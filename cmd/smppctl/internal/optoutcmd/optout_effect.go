@@ -58,5 +58,8 @@ func (f *optOutFlags) commandsToStop(words *wording.Language, e *adminapi.OptOut
 	if slices.Contains(e.StillSent, configs.ClassOTP) {
 		lines = append(lines, words.Text("optout.stop_codes"), stop(e.StillSent))
 	}
+	if len(e.StillSent) > 0 {
+		lines = append(lines, words.Text("blocklist.instead"))
+	}
 	return lines
 }

@@ -57,7 +57,7 @@ func TestKannelRestrictionsAreReported(t *testing.T) {
 		importFiles(t, "k", webUser+key+"=1").wantNotes(t, Wider, `k:4: sendsms-user "web": `+key)
 	}
 	r := importFiles(t, "k", smsc+"allowed-prefix=86|throughput=0.5|enquire-link-interval=x|group=core|black-list=x")
-	r.wantNotes(t, Wider, "k:6: smsc: allowed-prefix", "k:7: smsc: throughput", "k:10: core: black-list")
+	r.wantNotes(t, Wider, "k:6: smsc: allowed-prefix", "k:7: smsc: throughput", "k:10: core: black-list", "smppctl blocklist add")
 	r.wantNotes(t, Action, "k:8: smsc: the value of enquire-link-interval")
 }
 

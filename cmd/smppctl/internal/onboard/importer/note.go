@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+	"strings"
 )
 
 // A Position is a place in an input file. Line is 0 if the file is binary, or if the Position
@@ -57,7 +58,7 @@ func (c *conversion) skip(s *section, reason string) {
 var (
 	// gatewayRestriction matches the keys that restrict messages or clients. These keys can
 	// appear in any section of the old gateway's configuration.
-	gatewayRestriction = regexp.MustCompile(`^(white-list|black-list|sendsms-(chars|interface|port-ssl))`)
+	gatewayRestriction = regexp.MustCompile(`^(white-list|sendsms-(chars|interface|port-ssl))`)
 	// ownRestriction matches the keys that restrict one user or one message centre.
 	ownRestriction = regexp.MustCompile(`allow|den(y|ied)|forced|faked|max-|_cred|balance|quota|throughput|^system-type`)
 
@@ -81,6 +82,8 @@ func (c *conversion) noteUnused() {
 			case v.used || s.skipped:
 			case nodeKey != "":
 				c.note(Action, v.at, "%s: %s belongs in %s of the node configuration", s.kind, key, nodeKey)
+			case v.value != "" && strings.HasPrefix(key, "black-list"):
+				c.note(Wider, v.at, "%s: %s is not enforced; to block its numbers for all accounts, run: smppctl blocklist add PHONE...", s.label(), key)
 			case v.value != "" && (gatewayRestriction.MatchString(key) || s.imported && ownRestriction.MatchString(key)):
 				c.note(Wider, v.at, "%s: %s is not enforced", s.label(), key)
 			case !covered[key]:
