@@ -171,7 +171,7 @@ type Credential struct {
 	RoleDuration Duration `yaml:"role_duration"`     // for assume_role and oidc: lifetime of the temporary AccessKey, 15m to 12h; must not exceed the role's maximum; 0s = 1h
 	// for assume_role and oidc: host[:port], such as sts-vpc.cn-hangzhou.aliyuncs.com within a VPC; empty = sts.aliyuncs.com
 	STSEndpoint string `yaml:"sts_endpoint"`
-	CAFile      string `yaml:"ca_file"` // for smpp: PEM file with the CAs of the upstream SMSCs; empty = the system's CAs
+	CAFile      string `yaml:"ca_file"` // for smpp: PEM file with the CAs of the upstream SMSCs, or their own certificates; empty = the system's CAs
 }
 
 // DefaultCallbackSecretFile is the default file for the callback secret. It is used if the

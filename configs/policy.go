@@ -301,7 +301,7 @@ type RouteAliyunIntl struct {
 
 // RouteSMPP holds the settings that only routes of kind smpp have.
 type RouteSMPP struct {
-	TLS         bool     `yaml:"tls"`          // connect with TLS; the server's certificate must match the endpoint's host; default false
+	TLS         bool     `yaml:"tls"`          // connect with TLS; the server's certificate must match the endpoint's host, or be in ca_file; default false
 	SystemType  string   `yaml:"system_type"`  // system_type of the bind, up to 12 characters
 	EnquireLink Duration `yaml:"enquire_link"` // interval between enquire_link requests; default 30s
 	Alphabet    string   `yaml:"alphabet"`     // alphabet of data_coding 0 at the upstream SMSC: gsm (default), ascii, latin1, utf8, gbk

@@ -466,7 +466,7 @@ routes:
     client: sdk
     # settings for a route of kind smpp
     smpp:
-      # connect with TLS; the server's certificate must match the endpoint's host; default false
+      # connect with TLS; the server's certificate must match the endpoint's host, or be in ca_file; default false
       tls: false
       # system_type of the bind, up to 12 characters
       system_type: ""

@@ -247,7 +247,7 @@ credentials:
     role_duration: 0s
     # for assume_role and oidc: host[:port], such as sts-vpc.cn-hangzhou.aliyuncs.com within a VPC; empty = sts.aliyuncs.com
     sts_endpoint: ""
-    # for smpp: PEM file with the CAs of the upstream SMSCs; empty = the system's CAs
+    # for smpp: PEM file with the CAs of the upstream SMSCs, or their own certificates; empty = the system's CAs
     ca_file: ""
   # Without a stored AccessKey, on an ECS instance that has a RAM role:
   # default:

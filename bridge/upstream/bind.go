@@ -60,17 +60,17 @@ func (r *route) bind(ctx context.Context) (*link, error) {
 
 // secure performs the TLS handshake on conn.
 func (r *route) secure(ctx context.Context, conn net.Conn) (net.Conn, error) {
-	roots, err := r.Credentials.roots()
-	if err != nil {
-		conn.Close()
-		return nil, fmt.Errorf("%w: %w", errLogin, err)
-	}
 	host, _, err := net.SplitHostPort(r.addr())
 	if err != nil {
 		conn.Close()
 		return nil, err
 	}
-	secured := tls.Client(conn, &tls.Config{ServerName: host, RootCAs: roots, MinVersion: tls.VersionTLS12})
+	config, err := r.Credentials.TLSConfig(host)
+	if err != nil {
+		conn.Close()
+		return nil, fmt.Errorf("%w: %w", errLogin, err)
+	}
+	secured := tls.Client(conn, config)
 	if err := secured.HandshakeContext(ctx); err != nil {
 		conn.Close()
 		return nil, fmt.Errorf("%w: %w", errTLS, err)
