@@ -422,6 +422,13 @@ groups:
           summary: The SMPP TLS certificate on {{ or $labels.node $labels.instance }} {{ if gt $value 0.0 }}expires in {{ $value | humanizeDuration }}{{ else }}has expired{{ end }}.
           runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#certificate-expires'
 
+      - alert: SmppbridgeCertificateDamaged
+        expr: smppbridge_certificate_damaged_blocks > 0
+        labels: {severity: warn}
+        annotations:
+          summary: A certificate file on {{ or $labels.node $labels.instance }} has a damaged block.
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#certificate-damaged'
+
       - alert: SmppbridgeAdminOpen
         expr: smppbridge_admin_open == 1
         labels: {severity: warn}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"net"
 	"net/netip"
+	"os"
 )
 
 // A Transport configures the layers between TCP and SMPP.
@@ -114,9 +115,29 @@ func (s *Session) open() bool {
 			if errors.As(err, &record) {
 				s.srv.unlisted.warn(s.log, s.conn, record.RecordHeader[:4])
 			}
+			s.reportHandshake(t, err)
 			s.finish(endTLS, err)
 			return false
 		}
 	}
 	return true
+}
+
+// reportHandshake passes the error of a handshake to the layer below TLS, if that layer wants it. It
+// leaves out a load balancer's health check.
+func (s *Session) reportHandshake(t *tls.Conn, err error) {
+	if p := proxyLayer(t); p != nil && p.local {
+		return
+	}
+	layer, ok := t.NetConn().(interface{ HandshakeFailed(error) })
+	if !ok {
+		return
+	}
+	s.mu.Lock()
+	timedOut := s.end == endBindTimeout
+	s.mu.Unlock()
+	if timedOut { // The error only says that Session.tick has closed the connection.
+		err = &net.OpError{Op: "read", Err: os.ErrDeadlineExceeded}
+	}
+	layer.HandshakeFailed(err)
 }

@@ -29,7 +29,7 @@ func (r *Registry) countLogin(acct *policy.Account, from netip.Prefix) {
 
 const reasonHandshake = "tls_handshake"
 
-var errHandshake = errors.New("the TLS handshake failed, perhaps because the client distrusts the node's certificate")
+var errHandshake = errors.New("the TLS handshake failed, and the node's log has the cause")
 
 // FailedHandshake counts a failed TLS handshake as a refused login of each unbound account that has
 // logged in from its address. It tries no password, so it feeds no lockout.

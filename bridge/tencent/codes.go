@@ -1,6 +1,7 @@
 package tencent
 
 import (
+	"cmp"
 	"regexp"
 	"strings"
 
@@ -58,6 +59,19 @@ func apiError(code string) *callError {
 // lacksPermission reports whether the error means "permission denied" for the API key or the
 // Tencent account.
 func (e *callError) lacksPermission() bool { return rules[e.code].err == errcode.Permission }
+
+// WrongKey reports whether the API does not know the key, or refuses its secret or token. The command
+// "smppctl doctor" uses it.
+func (e *callError) WrongKey() bool {
+	switch cmp.Or(e.apiCode, e.code) {
+	case "AuthFailure.SecretIdNotFound", "AuthFailure.InvalidSecretId", "AuthFailure.SignatureFailure", "AuthFailure.TokenFailure":
+		return true
+	}
+	return false
+}
+
+// WrongAppID reports whether the key's account has no application with the route's SdkAppId.
+func (e *callError) WrongAppID() bool { return rules[e.code].err == errcode.AccountMissing }
 
 // concernsOnlyTencent reports whether another provider may send a rejected message. This is
 // true for Tencent's approvals, its rules for variables and its coverage of countries. Block

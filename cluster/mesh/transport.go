@@ -10,6 +10,7 @@ import (
 	"net"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"time"
 
@@ -116,13 +117,15 @@ func (p *port) receive(c net.Conn) {
 		return
 	}
 	_ = conn.SetDeadline(time.Now().Add(helloTimeout))
+	input := &heardConn{Conn: c}
+	conn.Conn = input
 	if p.opts.ServerTLS != nil {
-		conn.Conn = tls.Server(c, p.opts.ServerTLS)
+		conn.Conn = tls.Server(input, p.opts.ServerTLS)
 	}
 	kind, peer, err := answerHello(conn, p.opts.Self())
 	admitted := err == nil && p.admit(conn, kind, Link{Node: peer.Node}) == nil // Options.Admission logs its own errors
 	p.identified(conn, peer)
-	if err != nil {
+	if err != nil && !isHealthCheck(conn.Conn, input.heard.Load(), err) {
 		p.logRefusal("refused a connection to the cluster port", c.RemoteAddr(), err)
 	}
 	if !admitted {
@@ -143,11 +146,33 @@ func (p *port) receive(c net.Conn) {
 	}
 }
 
+// isHealthCheck reports whether a peer has only opened the port, or has closed it in an orderly way
+// after any TLS handshake.
+func isHealthCheck(conn net.Conn, heard bool, err error) bool {
+	secure, isTLS := conn.(*tls.Conn)
+	handshakeFailed := isTLS && !secure.ConnectionState().HandshakeComplete
+	return !heard || errors.Is(err, io.EOF) && !handshakeFailed
+}
+
+// A heardConn records whether the peer has sent any data.
+type heardConn struct {
+	net.Conn
+	heard atomic.Bool
+}
+
+func (c *heardConn) Read(p []byte) (int, error) {
+	n, err := c.Conn.Read(p)
+	if n > 0 {
+		c.heard.Store(true)
+	}
+	return n, err
+}
+
 // logRefusal logs a refused or closed connection. Each msg is logged at most once a minute per
 // remote host. A limit per node name would not work, because a client can claim any name.
 func (p *port) logRefusal(msg string, addr net.Addr, err error) {
-	if addr == nil || errors.Is(err, net.ErrClosed) || errors.Is(err, io.EOF) {
-		return // the client probably only tested whether the port is open
+	if addr == nil || errors.Is(err, net.ErrClosed) {
+		return
 	}
 	host, _, _ := net.SplitHostPort(addr.String())
 	if !p.refusals.allow(msg+host, time.Now()) {

@@ -7,6 +7,9 @@
 // operator can therefore replace a certificate first and its key later. A reload affects only
 // new handshakes.
 //
+// A certificate file may have its chain in any order, and END lines that lack their line break. A
+// damaged block does not keep the file from loading, and the Damage methods report it.
+//
 // [Expiring] returns warnings about certificates that need renewal.
 //
 // Errors and log entries of this package never contain a private key.

@@ -2,10 +2,11 @@ package certs
 
 import (
 	"crypto/x509"
-	"encoding/pem"
 	"fmt"
 	"slices"
 	"time"
+
+	"smppbridge/configs/credfile"
 )
 
 const (
@@ -23,7 +24,7 @@ func (f *watcher) Expiring(now time.Time) []string {
 	var warnings []string
 	for i, content := range f.inUse {
 		if i != keyFile {
-			warnings = append(warnings, Expiring(f.files[i].path, content, now)...)
+			warnings = append(warnings, Expiring(f.files[i].path, credfile.PEM(content), now)...)
 		}
 	}
 	return warnings
@@ -33,8 +34,9 @@ func (f *watcher) Expiring(now time.Time) []string {
 // will expire within 30 days.
 func Expiring(path string, content []byte, now time.Time) []string {
 	var ending []*x509.Certificate
-	for block, rest := pem.Decode(content); block != nil; block, rest = pem.Decode(rest) {
-		if cert, err := x509.ParseCertificate(block.Bytes); err == nil && cert.NotAfter.Sub(now) < warnBefore {
+	certs, _ := readCertificates(path, content)
+	for _, cert := range certs {
+		if cert.NotAfter.Sub(now) < warnBefore {
 			ending = append(ending, cert)
 		}
 	}

@@ -69,12 +69,12 @@ func LoadPeers(files PeerFiles, log *slog.Logger) (*Peers, error) {
 
 // build parses the files, verifies this node's certificate and activates it. It applies the
 // same checks as the other nodes, so a wrong CA or a misspelt name is found early.
-func (p *Peers) build(pems [][]byte) error {
-	pair, err := p.pair(pems)
+func (p *Peers) build(contents [][]byte) error {
+	pair, err := p.pair(contents)
 	if err != nil {
 		return err
 	}
-	cas, err := p.pool(pems)
+	cas, err := p.pool(contents)
 	if err != nil {
 		return err
 	}

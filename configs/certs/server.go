@@ -58,8 +58,8 @@ func (s *Server) Config() *tls.Config {
 //
 // TLS session resumption is off, so that each connection must present its client certificate.
 // SMPP sessions last for days, so resumption would save little.
-func (s *Server) build(pems [][]byte) error {
-	pair, err := s.pair(pems)
+func (s *Server) build(contents [][]byte) error {
+	pair, err := s.pair(contents)
 	if err != nil {
 		return err
 	}
@@ -68,8 +68,8 @@ func (s *Server) build(pems [][]byte) error {
 		MinVersion:             max(s.files.Minimum, tls.VersionTLS12),
 		SessionTicketsDisabled: true,
 	}
-	if len(pems) > caFile {
-		if config.ClientCAs, err = s.pool(pems); err != nil {
+	if len(contents) > caFile {
+		if config.ClientCAs, err = s.pool(contents); err != nil {
 			return err
 		}
 		config.ClientAuth = tls.VerifyClientCertIfGiven

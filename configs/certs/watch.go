@@ -2,9 +2,9 @@ package certs
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/sha256"
-	"crypto/tls"
 	"crypto/x509"
 	"encoding/pem"
 	"fmt"
@@ -40,8 +40,8 @@ const (
 // starts to use them.
 type watcher struct {
 	files []file
-	use   func(pems [][]byte) error // validates and activates the contents
-	ends  func() time.Time          // returns the expiry time of the active certificate
+	use   func(contents [][]byte) error // validates and activates the contents
+	ends  func() time.Time              // returns the expiry time of the active certificate
 	log   *slog.Logger
 
 	mu sync.Mutex
@@ -77,18 +77,18 @@ func (f *watcher) Run(ctx context.Context) error {
 func (f *watcher) Reload() (changed bool, err error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	pems, fault := f.read()
-	is := sha256.Sum256(fmt.Append(bytes.Join(pems, []byte{0}), fault))
+	contents, fault := f.read()
+	is := sha256.Sum256(fmt.Append(bytes.Join(contents, []byte{0}), fault))
 	if fault == nil && is == f.seen {
 		return false, nil
 	}
 	if fault == nil {
-		if fault = f.use(pems); fault != nil {
+		if fault = f.use(contents); fault != nil {
 			// The next Reload must report the error again. Altering the hash keeps it from
 			// skipping the files as unchanged.
 			is[0] ^= 1
 		} else {
-			f.inUse = pems
+			f.inUse = contents
 		}
 	}
 	changed = is != f.seen
@@ -98,18 +98,18 @@ func (f *watcher) Reload() (changed bool, err error) {
 
 // read returns the contents of the files, in the order of f.files.
 func (f *watcher) read() ([][]byte, error) {
-	var pems [][]byte
+	var contents [][]byte
 	for i, file := range f.files {
 		b, err := os.ReadFile(file.path)
 		if err == nil && i == keyFile {
 			err = checkPrivate(file.path)
 		}
 		if err != nil {
-			return pems, textfile.Errorf("read TLS %s: %w", file.what, err)
+			return contents, textfile.Errorf("read TLS %s: %w", file.what, err)
 		}
-		pems = append(pems, credfile.PEM(b))
+		contents = append(contents, b)
 	}
-	return pems, nil
+	return contents, nil
 }
 
 // checkPrivate refuses a world-readable key. Group access is allowed, because many systems have
@@ -122,20 +122,12 @@ func checkPrivate(path string) error {
 	return err
 }
 
-// pair parses the certificate and its key.
-func (f *watcher) pair(pems [][]byte) (tls.Certificate, error) {
-	pair, err := tls.X509KeyPair(pems[certFile], pems[keyFile])
-	if err != nil {
-		return pair, textfile.Errorf("TLS certificate %s and key %s: %w", f.files[certFile].path, f.files[keyFile].path, err)
-	}
-	return pair, nil
-}
-
 // pool parses the CA file. It fails if any PEM block is not a valid certificate. Otherwise a
 // damaged CA would go unnoticed until a peer is refused.
-func (f *watcher) pool(pems [][]byte) (*x509.CertPool, error) {
+func (f *watcher) pool(contents [][]byte) (*x509.CertPool, error) {
 	pool, file, n := x509.NewCertPool(), f.files[caFile], 0
-	rest := pems[caFile]
+	text := credfile.PEM(contents[caFile])
+	rest := text
 	for {
 		var block *pem.Block
 		if block, rest = pem.Decode(rest); block == nil {
@@ -152,11 +144,11 @@ func (f *watcher) pool(pems [][]byte) (*x509.CertPool, error) {
 		pool.AddCert(cert)
 	}
 	// pem.Decode silently skips malformed blocks, so count the BEGIN lines to detect them.
-	switch begun := bytes.Count(pems[caFile], []byte("-----BEGIN ")); {
+	switch begun := bytes.Count(text, []byte("-----BEGIN ")); {
 	case begun != n:
 		return nil, textfile.Errorf("%s %s: %d PEM blocks begin, but only %d are complete", file.what, file.path, begun, n)
 	case n == 0:
-		return nil, fmt.Errorf("%s %s: %w", file.what, file.path, errNoCA)
+		return nil, cmp.Or(needsConversion(file.path, contents[caFile]), fmt.Errorf("%s %s: %w", file.what, file.path, errNoCA))
 	}
 	return pool, nil
 }

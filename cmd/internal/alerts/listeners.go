@@ -18,6 +18,13 @@ var listenerAlerts = []*Alert{{
 		Summary: "The SMPP TLS certificate on {{ or $labels.node $labels.instance }} {{ if gt $value 0.0 }}expires in {{ $value | humanizeDuration }}{{ else }}has expired{{ end }}.",
 	},
 }, {
+	Name: "CertificateDamaged", About: adminapi.KindNode,
+	Conditions: []*Condition{{Value: gauge("certificate_damaged_blocks")}},
+	Prometheus: Rule{
+		Expr:    `smppbridge_certificate_damaged_blocks > 0`,
+		Summary: "A certificate file on {{ or $labels.node $labels.instance }} has a damaged block.",
+	},
+}, {
 	Name: "AdminOpen", About: adminapi.KindNode,
 	Conditions: []*Condition{{Value: gauge("admin_open")}},
 	Prometheus: Rule{

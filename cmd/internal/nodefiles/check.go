@@ -15,7 +15,7 @@ import (
 
 // Check opens all files that a node needs, and returns all errors. Some settings depend on
 // environment variables that only the running service has. If Check cannot verify such a
-// setting, it returns a warning.
+// setting, it returns a warning, as it does for a damaged block in a certificate file.
 func Check(cfg *configs.Node) (warnings []error, err error) {
 	log := slog.New(slog.DiscardHandler)
 	var c checker
@@ -23,10 +23,10 @@ func Check(cfg *configs.Node) (warnings []error, err error) {
 		c.note(CallbackSecret(cfg.Callback))
 	}
 	if t := cfg.SMPP.TLS; t.Listen != "" && c.canRead("smpp.tls", t.CertFile, t.KeyFile, t.ClientCA) {
-		c.note(ServerCertificates(t, log))
+		c.noteCertificates(ServerCertificates(t, log))
 	}
 	if t := cfg.HTTP.TLS; t.Used() && c.canRead("http.tls", t.CertFile, t.KeyFile) {
-		c.note(HTTPCertificates("http.tls", t, log))
+		c.noteCertificates(HTTPCertificates("http.tls", t, log))
 	}
 	if o := cfg.HTTP.OIDC; o.Issuer != "" && c.canRead("http.oidc.client_secret_file", o.ClientSecretFile) {
 		c.note(OIDCSecret(o))
@@ -35,10 +35,10 @@ func Check(cfg *configs.Node) (warnings []error, err error) {
 		c.note(NotifyRobot(cfg.Notify))
 	}
 	if t := cfg.API.TLS; cfg.API.Listen != "" && t.Used() && c.canRead("api.tls", t.CertFile, t.KeyFile) {
-		c.note(HTTPCertificates("api.tls", t, log))
+		c.noteCertificates(HTTPCertificates("api.tls", t, log))
 	}
 	if t := cfg.Cluster.TLS; t.Used() && c.canRead("cluster.tls", t.CertFile, t.KeyFile, t.CAFile) {
-		c.note(PeerCertificates(t, log))
+		c.noteCertificates(PeerCertificates(t, log))
 	}
 	for _, name := range slices.Sorted(maps.Keys(cfg.Credentials)) {
 		c.credential(name, cfg.Credentials[name], log)
@@ -55,6 +55,13 @@ type checker struct {
 }
 
 func (c *checker) note(_ any, err error) { c.faults = append(c.faults, err) }
+
+func (c *checker) noteCertificates(loaded interface{ Damage() []error }, err error) {
+	c.note(loaded, err)
+	if err == nil {
+		c.warnings = append(c.warnings, loaded.Damage()...)
+	}
+}
 
 // canRead reports whether the files can be checked. If a path refers to an unset environment
 // variable, canRead adds a warning and returns false.

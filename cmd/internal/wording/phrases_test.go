@@ -52,7 +52,7 @@ var phraseSources = []struct {
 	{"cmd/internal/adminapi/role.go", false},
 	{"cmd/internal/nodefiles/*.go", false},
 	{"cmd/smppbridged/internal/notify/robot.go", false},
-	{"configs/certs/peers.go", false},
+	{"configs/certs/*.go", false},
 	{"configs/certs/watch.go", false},
 	{"configs/credfile/credfile.go", true},
 	{"bridge/aliyun/chain.go", false},

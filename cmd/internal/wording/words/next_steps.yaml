@@ -16,6 +16,7 @@ next.MemberUnfit.sends_refused: ["The log of {1} names the route and the code. C
 next.MemberUnfit.api_unreachable: ["The log of {1} names the route and the fault. Check its firewall, proxy and DNS. It tries again each minute.", "涉及的通道和故障见 {1} 的日志。请检查其防火墙、代理和 DNS。该节点每分钟重试一次。"]
 next.MemberDiffers: ["Copy the setting from another member to {1}, and restart it.", "请把其他成员的相应配置复制到 {1}，然后重启该节点。"]
 next.CertificateExpires: ["Renew the certificate. /readyz on {1} names its file.", "请更新证书。文件名见 {1} 的 /readyz。"]
+next.CertificateDamaged: ["Run smppctl doctor on the node, which names the file and the line. Repair the block, or delete it if no client needs it.", "请在节点上运行 smppctl doctor 查看文件名和行号，然后修复该块；如果没有客户端需要它，也可以删除。"]
 next.ClockWrong: ["Repair the time synchronisation of {1}. No restart is needed.", "请修复 {1} 的时间同步，无需重启。"]
 next.StatesDiffer: ["Keep all data directories, and read the runbook before you restart a node.", "请保留所有数据目录，重启节点前先阅读处理手册。"]
 next.PolicyFileBlocked: ["The node's log has the reason. Correct the file before the node restarts.", "原因见节点日志。请在节点重启前更正该文件。"]

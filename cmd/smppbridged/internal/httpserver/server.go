@@ -88,8 +88,8 @@ func fitFileLimit(connections int) int {
 	return max(connections*int(files.Cur)/ampleFiles, 2)
 }
 
-// errorLog passes the errors of package http to a logger. Every TCP health check causes a
-// failed TLS handshake, so handshake errors are logged at debug level.
+// errorLog passes the errors of package http to a logger. Handshake errors get the debug level,
+// because they include TCP health checks. Package handshake logs the others.
 type errorLog struct{ log *slog.Logger }
 
 func (e errorLog) Write(line []byte) (int, error) {

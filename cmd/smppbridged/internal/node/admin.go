@@ -67,7 +67,7 @@ func (n *Node) starting() error {
 // warning describes problems that do not affect readiness, such as a wrong clock. It returns nil
 // if there are none.
 func (n *Node) warning() error {
-	return errors.Join(n.Cluster.AddressFault(), n.Cluster.ClockFault(), n.expiry.fault())
+	return errors.Join(n.Cluster.AddressFault(), n.Cluster.ClockFault(), n.expiry.fault(), n.damage.fault())
 }
 
 // Ready is the node's answer to /readyz.

@@ -2,7 +2,6 @@ package node
 
 import (
 	"context"
-	"crypto/tls"
 	"encoding/json"
 	"errors"
 	"net"
@@ -17,6 +16,7 @@ import (
 	"smppbridge/cmd/smppbridged/internal/access"
 	"smppbridge/cmd/smppbridged/internal/admin"
 	"smppbridge/cmd/smppbridged/internal/console"
+	"smppbridge/cmd/smppbridged/internal/handshake"
 	"smppbridge/cmd/smppbridged/internal/httpserver"
 	"smppbridge/cmd/smppbridged/internal/newcluster"
 	"smppbridge/cmd/smppbridged/internal/policychange"
@@ -59,7 +59,7 @@ func (n *Node) startAdmin(context.Context) error {
 		}
 		a.server.TLSConfig = a.certificates.Config()
 	}
-	n.HTTPAddr, err = n.serveHTTP("admin HTTP", cfg.Listen, a.server, a.socket)
+	n.HTTPAddr, err = n.serveHTTP("admin HTTP", "http.listen", cfg.Listen, a.server, a.socket)
 	if err == nil && a.certificates != nil {
 		watchHTTPCertificates(a.server, a.certificates, n.Registry, "admin")
 	}
@@ -140,21 +140,21 @@ var HTTPListeners = map[string]httpserver.Options{
 func (n *Node) newHTTPServer(name string, h http.Handler) *http.Server {
 	o := HTTPListeners[name]
 	o.Name, o.Log, o.Registerer = name, n.log, n.Registry
-	return httpserver.New(h, o)
+	srv := httpserver.New(h, o)
+	handshake.WatchHTTP(srv)
+	return srv
 }
 
 // serveHTTP serves a listener with srv until the node stops. The other servers stop with it.
-func (n *Node) serveHTTP(name, listen string, srv *http.Server, others ...*http.Server) (net.Addr, error) {
+func (n *Node) serveHTTP(name, setting, listen string, srv *http.Server, others ...*http.Server) (net.Addr, error) {
 	l, err := n.listen(listen)
 	if err != nil {
 		return nil, err
 	}
-	if srv.TLSConfig != nil {
-		if srv == n.admin.server {
-			l = httpserver.ExplainPlainHTTP(l)
-		}
-		l = tls.NewListener(l, srv.TLSConfig)
+	if srv.TLSConfig != nil && srv == n.admin.server {
+		l = httpserver.ExplainPlainHTTP(l)
 	}
+	l = n.watchPort(l, setting, srv.TLSConfig)
 	go func() { // This goroutine exits when srv.Shutdown is called.
 		if err := srv.Serve(l); !errors.Is(err, http.ErrServerClosed) {
 			n.Fail(name, err)

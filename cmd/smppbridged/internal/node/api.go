@@ -60,9 +60,10 @@ func (a *apiListener) start(context.Context) error {
 	httpserver.LogUnreadable(srv, n.log)
 	a.clients = drain.WatchHTTP(srv)
 	if a.certificates != nil {
-		l = n.withClientTLS(l, a.certificates.Config(), refusal.OpHTTP)
+		srv.TLSConfig = a.certificates.Config()
 		watchHTTPCertificates(srv, a.certificates, n.Registry, "api")
 	}
+	l = n.watchAccountPort(l, "api.listen", srv.TLSConfig, refusal.OpHTTP)
 	go func() { // This goroutine exits when srv.Shutdown is called.
 		if err := srv.Serve(l); !errors.Is(err, http.ErrServerClosed) {
 			n.Fail("HTTP API", err)

@@ -45,7 +45,7 @@ func (n *Node) startCallback(context.Context) error {
 	if err != nil {
 		return err
 	}
-	n.CallbackAddr, err = n.serveHTTP("callback HTTP", n.opts.Callback.Listen, n.newHTTPServer("callback", h))
+	n.CallbackAddr, err = n.serveHTTP("callback HTTP", "callback.listen", n.opts.Callback.Listen, n.newHTTPServer("callback", h))
 	return err
 }
 

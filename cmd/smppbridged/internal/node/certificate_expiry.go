@@ -26,14 +26,17 @@ type expiryWatch struct {
 	logged  time.Time // when expiryWatch.check last logged the warnings
 }
 
-// watchExpiry checks the certificates until the node stops.
+// watchExpiry checks the certificates for expiry and damage until the node stops.
 func (n *Node) watchExpiry(context.Context) error {
+	n.damage.register(n.Registry)
 	n.expiry.check(n)
+	n.damage.check(n)
 	go func() { // This goroutine exits when the node begins to stop.
 		for {
 			select {
 			case <-time.After(expiryCheckEvery):
 				n.expiry.check(n)
+				n.damage.check(n)
 			case <-n.ending:
 				return
 			}
@@ -76,17 +79,8 @@ func (w *expiryWatch) fault() error {
 // ExpiringCertificates returns a warning for each certificate that needs renewal at the given time.
 func ExpiringCertificates(n *Node, now time.Time) []string {
 	var warnings []string
-	if n.certificates != nil {
-		warnings = n.certificates.Expiring(now)
-	}
-	if n.api.certificates != nil {
-		warnings = append(warnings, n.api.certificates.Expiring(now)...)
-	}
-	if n.admin.certificates != nil {
-		warnings = append(warnings, n.admin.certificates.Expiring(now)...)
-	}
-	if n.peers != nil {
-		warnings = append(warnings, n.peers.Expiring(now)...)
+	for _, files := range n.certificateFiles() {
+		warnings = append(warnings, files.Expiring(now)...)
 	}
 	for _, login := range n.opts.Logins {
 		path, content := login.Authorities()

@@ -18,7 +18,8 @@ func (n *Node) listenCMPP(proxy smpp.Proxies) (net.Listener, error) {
 		return nil, err
 	}
 	n.CMPPAddr = l.Addr()
-	return cmpplayer.NewListener(smpp.NewListener(l, smpp.Transport{Proxy: proxy}), n.cmppAccount), nil
+	l = smpp.NewListener(l, smpp.Transport{Proxy: proxy})
+	return cmpplayer.NewListener(n.watchPort(l, "cmpp.listen", nil), n.cmppAccount), nil
 }
 
 func (n *Node) cmppAccount(systemID string) cmpplayer.Account {

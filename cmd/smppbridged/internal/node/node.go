@@ -156,6 +156,7 @@ type Node struct {
 	certificates *certs.Server // the SMPP listener's certificate files, or nil
 	peers        *certs.Peers  // certificates for TLS between nodes, or nil
 	expiry       expiryWatch
+	damage       damageWatch
 
 	copies  *journal.Copies // nil if the journal is disabled
 	copying sync.WaitGroup  // waits for copies.Run, which returns when the node begins to stop

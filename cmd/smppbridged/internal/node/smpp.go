@@ -91,7 +91,8 @@ func (n *Node) listenSMPP() (listeners []net.Listener, err error) {
 			return listeners, err
 		}
 		n.SMPPAddr = l.Addr()
-		listeners = append(listeners, smpp.NewListener(l, smpp.Transport{Proxy: proxy}))
+		l = smpp.NewListener(l, smpp.Transport{Proxy: proxy})
+		listeners = append(listeners, n.watchPort(l, "smpp.listen", nil))
 	}
 	if c.TLS.Listen != "" {
 		config, err := n.tlsConfig()
@@ -104,7 +105,7 @@ func (n *Node) listenSMPP() (listeners []net.Listener, err error) {
 		}
 		n.SMPPTLSAddr = l.Addr()
 		l = smpp.NewListener(l, smpp.Transport{Proxy: proxy})
-		listeners = append(listeners, n.withClientTLS(l, config, refusal.OpBind))
+		listeners = append(listeners, n.watchAccountPort(l, "smpp.tls.listen", config, refusal.OpBind))
 	}
 	if len(listeners) == 0 {
 		return nil, errors.New("neither smpp.listen nor smpp.tls.listen is set")
@@ -142,35 +143,6 @@ func (n *Node) certificateExpiry() float64 {
 		return 0
 	}
 	return float64(n.certificates.NotAfter().Unix())
-}
-
-// ReloadCertificates reloads all TLS certificates now, without waiting for the periodic check
-// of the certificate files.
-func (n *Node) ReloadCertificates(ctx context.Context) {
-	if n.certificates != nil {
-		n.reloadNow(ctx, n.certificates)
-	}
-	if n.api.certificates != nil {
-		n.reloadNow(ctx, n.api.certificates)
-	}
-	if n.admin.certificates != nil {
-		n.reloadNow(ctx, n.admin.certificates)
-	}
-	if n.peers != nil {
-		n.reloadNow(ctx, n.peers)
-	}
-}
-
-func (n *Node) reloadNow(ctx context.Context, files interface {
-	Reload() (changed bool, err error)
-	NotAfter() time.Time
-}) {
-	switch changed, err := files.Reload(); {
-	case err != nil:
-		n.log.ErrorContext(ctx, "certificates not reloaded, the old ones stay", "err", err)
-	case changed:
-		n.log.InfoContext(ctx, "certificates reloaded", "not_after", files.NotAfter())
-	}
 }
 
 // addrText formats a listener's address, or returns "none" for nil.

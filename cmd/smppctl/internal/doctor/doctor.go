@@ -10,7 +10,8 @@
 //	endpoints.go  DNS, connections, clock and AccessKeys
 //	node.go       opens the policy and the keys for "doctor --send" (package assumptions)
 //	cures.go      the advice for Alibaba Cloud's refusals
-//	providers.go  connections and clock for Tencent Cloud and the international site (aliyun_intl.go)
+//	providers.go  connections and clock for Tencent Cloud (tencent.go) and the international site (aliyun_intl.go)
+//	smsc.go       the TLS handshake with an upstream SMSC
 package doctor
 
 import (
@@ -24,6 +25,8 @@ import (
 	"slices"
 	"time"
 
+	"smppbridge/bridge/tencent"
+	"smppbridge/bridge/upstream"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/unit"
 	"smppbridge/cmd/internal/wording"
@@ -114,6 +117,10 @@ type doctor struct {
 	sources  map[string]string // see adminapi.Status.ReportSources
 
 	policySource []byte // the document from which policy was parsed
+
+	// checkSecrets fills these maps, by the name of the credentials.
+	logins      map[string]*upstream.Credentials
+	tencentKeys map[string]*tencent.KeyFile
 }
 
 // Run runs all checks. It stops early only if the configuration is invalid.

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"net"
 	"net/url"
-	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -14,6 +13,8 @@ import (
 
 	"smppbridge/bridge/aliyun"
 	"smppbridge/bridge/provider/httpcall"
+	"smppbridge/bridge/tencent"
+	"smppbridge/bridge/upstream"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/wording"
 	"smppbridge/configs"
@@ -38,6 +39,9 @@ type probe struct {
 	adminapi.Endpoint
 	keys   aliyun.Credentials // nil if the credentials could not be loaded
 	policy *configs.Policy    // nil if it is unknown
+
+	login      *upstream.Credentials // of an SMPP route, if they could be loaded
+	tencentKey *tencent.KeyFile      // of a route to Tencent Cloud, if it could be loaded
 }
 
 // checkEndpoints probes all endpoints concurrently.
@@ -53,7 +57,10 @@ func (d *doctor) checkEndpoints(ctx context.Context, endpoints []adminapi.Endpoi
 	var probing sync.WaitGroup
 	probes := make([]probe, len(endpoints))
 	for i, e := range endpoints {
-		probes[i] = probe{Options: d.Options, Endpoint: e, keys: chains[e.Credentials][e.Credentials], policy: d.policy}
+		probes[i] = probe{
+			Options: d.Options, Endpoint: e, policy: d.policy,
+			keys: chains[e.Credentials][e.Credentials], login: d.logins[e.Credentials], tencentKey: d.tencentKeys[e.Credentials],
+		}
 		probing.Go(func() { probes[i].run(ctx) })
 	}
 	probing.Wait()
@@ -134,9 +141,11 @@ func (p *probe) run(ctx context.Context) {
 	case configs.KindDysmsapi:
 		p.checkAPI(ctx)
 	case configs.KindTencent:
-		p.checkHTTP(ctx, tencentClockOffset)
+		p.checkTencent(ctx)
 	case configs.KindAliyunIntl:
 		p.checkAliyunIntl(ctx)
+	case configs.KindSMPP:
+		p.checkSMSC(ctx, target)
 	case adminapi.KindQueue:
 		p.checkConnection(ctx, target)
 		p.checkQueue(ctx)
@@ -170,18 +179,24 @@ func (p *probe) checkQueue(ctx context.Context) {
 	}
 }
 
-// checkConnection checks that an SMPP server or a message queue accepts TCP connections. It
-// sends no request, to avoid disturbing a running node. An SMPP bind could replace the node's
-// session, and reading a queue would delay delivery reports.
+// checkConnection checks that a server accepts TCP connections. It sends no request, because reading
+// a queue would delay a running node's delivery reports.
 func (p *probe) checkConnection(ctx context.Context, target *url.URL) {
+	if conn := p.connect(ctx, target); conn != nil {
+		_ = conn.Close()
+	}
+}
+
+// connect opens a TCP connection, and reports the result. It returns nil after a failure.
+func (p *probe) connect(ctx context.Context, target *url.URL) net.Conn {
 	addr := net.JoinHostPort(target.Hostname(), cmp.Or(target.Port(), p.defaultPort(target.Scheme)))
 	conn, err := (&net.Dialer{Timeout: p.Timeout}).DialContext(ctx, "tcp", addr)
 	if err != nil {
 		p.add(Fail, "endpoint", p.sprintf("%s: %s", p.label(), err.Error()), p.sprintf(reachAdvice))
-		return
+		return nil
 	}
-	_ = conn.Close()
 	p.ok("endpoint", p.sprintf("%s: %s accepts connections", p.label(), addr))
+	return conn
 }
 
 func (p *probe) defaultPort(scheme string) string {
@@ -197,11 +212,23 @@ func (p *probe) defaultPort(scheme string) string {
 	return "443"
 }
 
+// route returns the probed route, or nil if the policy is unknown or lacks it.
+func (p *probe) route() *configs.Route {
+	if p.policy == nil {
+		return nil
+	}
+	for i := range p.policy.Routes {
+		if r := &p.policy.Routes[i]; p.Name == "route "+r.Name {
+			return r
+		}
+	}
+	return nil
+}
+
 // usesSDK reports whether the probed route is known to have "client: sdk".
 func (p *probe) usesSDK() bool {
-	return p.policy != nil && slices.ContainsFunc(p.policy.Routes, func(r configs.Route) bool {
-		return p.Name == "route "+r.Name && r.Client == configs.ClientSDK
-	})
+	r := p.route()
+	return r != nil && r.Client == configs.ClientSDK
 }
 
 func (p *probe) checkAPI(ctx context.Context) {

@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"smppbridge/bridge/aliyun"
+	"smppbridge/bridge/tencent"
+	"smppbridge/bridge/upstream"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/nodefiles"
 	"smppbridge/configs"
@@ -111,6 +113,7 @@ const renewAdvice = "Renew the certificate and replace the file. `smppctl cluste
 type certificateSet interface {
 	NotAfter() time.Time
 	Expiring(now time.Time) []string
+	Damage() []error
 }
 
 func (d *doctor) checkCertificates() {
@@ -138,8 +141,11 @@ func (d *doctor) checkCertificates() {
 
 func (d *doctor) reportCertificates(key string, set certificateSet, err error) {
 	if err != nil {
-		d.failFile("certificates", err, d.sprintf("Set %s to PEM files with a valid certificate and its private key.", key))
+		d.failFile("certificates", d.words().Translate(err), d.sprintf("Set %s to PEM files with a valid certificate and its private key.", key))
 		return
+	}
+	for _, damage := range d.words().ExplainEach(set.Damage()) {
+		d.add(Warn, "certificates", damage, d.sprintf("Copy that certificate again from its source, or delete the block if no client needs it."))
 	}
 	result, warnings := Warn, set.Expiring(time.Now())
 	if time.Now().After(set.NotAfter()) {
@@ -171,6 +177,8 @@ func (d *doctor) checkSecrets() map[string]keyChain {
 		d.failSecret(d.cfg.Notify.URLFile, err, d.sprintf("Save the URL of the group's robot in %s, with mode 0600.", d.cfg.Notify.URLFile))
 	}
 	chains := map[string]keyChain{}
+	d.logins = map[string]*upstream.Credentials{}
+	d.tencentKeys = map[string]*tencent.KeyFile{}
 	for _, name := range slices.Sorted(maps.Keys(d.cfg.Credentials)) {
 		base := d.cfg.Credentials[name]
 		entries := map[string]configs.Credential{name: base}
@@ -179,7 +187,9 @@ func (d *doctor) checkSecrets() map[string]keyChain {
 			base = entries[base.Base]
 		}
 		logins, loginErr := nodefiles.Logins(entries)
-		_, tencentErr := nodefiles.TencentKeys(entries)
+		tencentKeys, tencentErr := nodefiles.TencentKeys(entries)
+		maps.Copy(d.logins, logins)
+		maps.Copy(d.tencentKeys, tencentKeys)
 		chain, err := nodefiles.Credentials(entries, slog.New(slog.DiscardHandler))
 		switch {
 		case tencentErr != nil:

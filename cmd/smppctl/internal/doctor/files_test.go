@@ -1,6 +1,8 @@
 package doctor
 
 import (
+	"crypto/x509"
+	"encoding/pem"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -8,6 +10,7 @@ import (
 	"testing"
 
 	"smppbridge/cmd/internal/nodefiles"
+	"smppbridge/cmd/internal/wording"
 	"smppbridge/configs"
 )
 
@@ -42,5 +45,26 @@ func TestAdminListenerFilesAreChecked(t *testing.T) {
 				}
 			}
 		}
+	}
+}
+
+func TestDamagedBlockIsOnlyAWarning(t *testing.T) {
+	cert := newCertificate(t, x509.Certificate{}, nil)
+	key, err := x509.MarshalPKCS8PrivateKey(cert.PrivateKey)
+	if err != nil {
+		t.Fatal(err)
+	}
+	file := writeSecret(t, "-----BEGIN CERTIFICATE-----\nMIIB\n"+pemOf(cert)+string(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: key})))
+	d := doctor{
+		Options: Options{Words: wording.Languages()["zh"]},
+		cfg:     &configs.Node{HTTP: configs.HTTP{TLS: configs.HTTPTLS{CertFile: file, KeyFile: file}}},
+	}
+	d.checkCertificates()
+	if got := d.findings[0]; d.failed() || got.Result != Warn || !strings.Contains(got.Text, "第 1 行：PEM 块已损坏") {
+		t.Errorf("doctor finds %+v, want a Chinese warning about line 1", d.findings)
+	}
+	warnings, err := nodefiles.Check(d.cfg)
+	if err != nil || !strings.Contains(fmt.Sprint(warnings), "line 1: the PEM block is damaged") {
+		t.Errorf("config check = %v, %v; want only a warning about line 1", warnings, err)
 	}
 }

@@ -8,9 +8,6 @@ import (
 	"smppbridge/bridge/provider/httpcall"
 )
 
-// tencentClockOffset is the maximum clock skew that Tencent Cloud accepts.
-const tencentClockOffset = 5 * time.Minute
-
 // checkHTTP checks a provider's connection, certificate and clock with one unsigned request.
 func (p *probe) checkHTTP(ctx context.Context, maxClockOffset time.Duration) {
 	began := time.Now()
