@@ -53,7 +53,6 @@ var phraseSources = []struct {
 	{"cmd/internal/nodefiles/*.go", false},
 	{"cmd/smppbridged/internal/notify/robot.go", false},
 	{"configs/certs/*.go", false},
-	{"configs/certs/watch.go", false},
 	{"configs/credfile/credfile.go", true},
 	{"bridge/aliyun/chain.go", false},
 	{"bridge/aliyun/credentials*.go", false},
