@@ -48,6 +48,7 @@ func run(ctx context.Context, file string, stderr io.Writer) (err error) {
 		return usageError{err}
 	}
 	opts.DefaultID = defaultID
+	opts.ConfigHash = nodefiles.ReadConfigHash(file)
 	opts.Inherited = activation.Files(true)
 	if q, ok := stderr.(*logQueue); ok {
 		opts.RegisterMetrics = q.register

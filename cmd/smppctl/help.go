@@ -52,7 +52,7 @@ func withUsage(cmd *cobra.Command, err error) error {
 // groupCommands arranges the commands in `smppctl --help` by task.
 func groupCommands(root *cobra.Command) {
 	for _, group := range []struct{ title, commands string }{
-		{"Set up:", "init doctor config policy account import template signature price notify hash-password key"},
+		{"Set up:", "init doctor config accesskey policy account import template signature price notify hash-password key"},
 		{"Log in and manage users:", "login logout user"},
 		{"Send:", "send resend redeliver kept"},
 		{"Watch:", "status problems top accounts binds routes"},

@@ -5,6 +5,8 @@
 //	smppctl doctor
 //	smppctl hash-password < password
 //	smppctl config check smppbridged.yaml
+//	smppctl config open api
+//	smppctl accesskey replace AccessKey.csv
 //	smppctl policy check policy.yaml
 //	smppctl policy apply policy.yaml
 //	smppctl template explain --account bank-otp 'TEXT'
@@ -55,6 +57,7 @@ import (
 	"smppbridge/cmd/internal/buildinfo"
 	"smppbridge/cmd/internal/terminal"
 	"smppbridge/cmd/smppctl/internal/backupcmd"
+	"smppbridge/cmd/smppctl/internal/changecmd"
 	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/cmd/smppctl/internal/clustercmd"
 	"smppbridge/cmd/smppctl/internal/findcmd"
@@ -116,7 +119,8 @@ func newRoot() *cobra.Command {
 	}
 	root.AddCommand(setupcmd.NewInit(), setupcmd.NewDoctor(), setupcmd.NewImport())
 	root.AddCommand(policycmd.NewPolicy(setupcmd.NewPolicyInit()), policycmd.NewAccount(), policycmd.NewSignature(), policycmd.NewPrice(),
-		policycmd.NewConfig(), policycmd.NewKey(), policycmd.NewNotify(), policycmd.NewHashPassword())
+		policycmd.NewKey(), policycmd.NewHashPassword())
+	root.AddCommand(changecmd.NewAccessKey(), policycmd.NewConfig(changecmd.NewConfigOpen()), policycmd.NewNotify(changecmd.NewNotifySet()))
 	root.AddCommand(templatecmd.NewTemplate())
 	root.AddCommand(usercmd.NewUser(), usercmd.NewLogin(), usercmd.NewLogout())
 	root.AddCommand(sendcmd.NewSend())

@@ -104,19 +104,27 @@ func (c Client) httpClient() (http.Client, error) {
 			return new(net.Dialer).DialContext(ctx, "unix", c.Addr)
 		}
 	case c.CAFile != "":
-		pem, err := os.ReadFile(c.CAFile)
-		if err != nil {
-			return http.Client{}, fmt.Errorf("--ca-file: %w", err)
-		}
 		roots := x509.NewCertPool()
-		if !roots.AppendCertsFromPEM(credfile.PEM(pem)) {
-			return http.Client{}, fmt.Errorf("--ca-file: %s contains no PEM certificate", c.CAFile)
+		if err := c.AddCAs(roots); err != nil {
+			return http.Client{}, err
 		}
 		transport.Proxy, transport.TLSClientConfig = http.ProxyFromEnvironment, &tls.Config{RootCAs: roots}
 	default:
 		return *http.DefaultClient, nil
 	}
 	return http.Client{Transport: transport}, nil
+}
+
+// AddCAs adds the certificates in c.CAFile to a pool.
+func (c Client) AddCAs(roots *x509.CertPool) error {
+	pem, err := os.ReadFile(c.CAFile)
+	if err != nil {
+		return fmt.Errorf("--ca-file: %w", err)
+	}
+	if !roots.AppendCertsFromPEM(credfile.PEM(pem)) {
+		return fmt.Errorf("--ca-file: %s contains no PEM certificate", c.CAFile)
+	}
+	return nil
 }
 
 // connectionAdvice returns advice for the operator after a failed connection. The text is

@@ -35,6 +35,8 @@ type Setup struct {
 	// KeyIDHashes has a hash of the AccessKey ID that the node reads from each key file, by the name
 	// under "credentials".
 	KeyIDHashes map[string]string `json:"key_id_hashes,omitempty"`
+	// ConfigHash is a hash of the settings with which the node has started. It is absent before 0.16.0.
+	ConfigHash string `json:"config_hash,omitempty"`
 }
 
 // KindQueue is the value of Endpoint.Kind for a provider's message queue.

@@ -15,10 +15,11 @@ import (
 
 // Check opens all files that a node needs, and returns all errors. Some settings depend on
 // environment variables that only the running service has. If Check cannot verify such a
-// setting, it returns a warning, as it does for a damaged block in a certificate file.
-func Check(cfg *configs.Node) (warnings []error, err error) {
+// setting, it returns a warning, as it does for a damaged block in a certificate file. It skips the
+// settings that name a pending file, which the caller is about to write.
+func Check(cfg *configs.Node, pending ...string) (warnings []error, err error) {
 	log := slog.New(slog.DiscardHandler)
-	var c checker
+	c := checker{pending: pending}
 	if cfg.Callback.Listen != "" && c.canRead("callback.secret_file", cfg.Callback.SecretFile) {
 		c.note(CallbackSecret(cfg.Callback))
 	}
@@ -50,6 +51,7 @@ func Check(cfg *configs.Node) (warnings []error, err error) {
 }
 
 type checker struct {
+	pending  []string
 	warnings []error
 	faults   []error
 }
@@ -66,6 +68,9 @@ func (c *checker) noteCertificates(loaded interface{ Damage() []error }, err err
 // canRead reports whether the files can be checked. If a path refers to an unset environment
 // variable, canRead adds a warning and returns false.
 func (c *checker) canRead(key string, files ...string) bool {
+	if slices.ContainsFunc(files, func(file string) bool { return slices.Contains(c.pending, file) }) {
+		return false
+	}
 	if slices.ContainsFunc(files, configs.IsUnresolved) {
 		c.warnings = append(c.warnings, textfile.Errorf("%s: not checked; set CREDENTIALS_DIRECTORY to a folder with the service's credentials", key))
 		return false

@@ -35,7 +35,7 @@ func NotifyRobot(c configs.Notify) (Robot, error) {
 	content, err := credfile.ReadPrivate(c.URLFile, maxRobotFile+1)
 	var robot Robot
 	if err == nil {
-		robot, err = parseRobot(content)
+		robot, err = ParseRobot(content)
 	}
 	if err != nil {
 		return Robot{}, fmt.Errorf("notify.url_file: %s: %w", c.URLFile, err)
@@ -43,9 +43,9 @@ func NotifyRobot(c configs.Notify) (Robot, error) {
 	return robot, nil
 }
 
-// parseRobot knows the service by the URL's path, because Lark and private installations have
-// their own hosts.
-func parseRobot(content string) (r Robot, err error) {
+// ParseRobot reads the content of notify.url_file. It knows the service by the URL's path, because
+// Lark and private installations have their own hosts.
+func ParseRobot(content string) (r Robot, err error) {
 	if len(content) > maxRobotFile {
 		return r, textfile.Errorf("the file is longer than %d bytes", maxRobotFile)
 	}

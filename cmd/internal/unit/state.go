@@ -33,6 +33,12 @@ func CurrentState() State {
 	return askState()
 }
 
+// MainPID returns the ID of the service's process, or 0 if there is none.
+func MainPID() int { return int(askProperties().number("MainPID")) }
+
+// LastError returns why the service does not stay up, or "" if the journal does not show it.
+func LastError() string { return askState().LastError }
+
 func askState() State {
 	const patience, pause = 5 * time.Second, 250 * time.Millisecond
 	p := askProperties()

@@ -143,6 +143,16 @@ func (u Unit) Omits(credential string) bool {
 	})
 }
 
+// PassesOtherThan reports whether the credential with the file's name comes from another source.
+func (u Unit) PassesOtherThan(file string) bool {
+	passed := u.Words("LoadCredential", "LoadCredentialEncrypted", "SetCredentialEncrypted", "ImportCredential")
+	return u.Systemd >= credentialsSince && slices.ContainsFunc(passed, func(word string) bool {
+		name, source, _ := strings.Cut(word, ":")
+		matches, _ := filepath.Match(name, filepath.Base(file))
+		return matches && source != file || strings.HasPrefix(filepath.Base(file), name+"_")
+	})
+}
+
 // Hides reports whether the sandbox hides path from the service, or the place that it leads to.
 func (u Unit) Hides(path string) bool { return u.hides(path) || u.hides(Resolve(path)) }
 

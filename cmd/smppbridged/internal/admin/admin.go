@@ -78,6 +78,8 @@ type Server struct {
 	Ending   <-chan struct{}        // closed when the node begins to stop
 	Dial     notify.Dial            // for the test post
 
+	ConfigHash string // see nodefiles.ConfigHash; empty without a configuration file
+
 	// These fields are set from the stage Opened.
 	Store    *store.Store
 	Cluster  *cluster.Node

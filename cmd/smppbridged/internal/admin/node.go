@@ -86,7 +86,7 @@ func (s *Server) setup(request, empty) (adminapi.Setup, error) {
 	_ = syscall.Getrlimit(syscall.RLIMIT_NOFILE, &limit)
 	return adminapi.Setup{
 		DataDir: s.Config.DataDir, Listeners: adminapi.ListenersOf(s.Config), FileLimit: limit.Cur, Endpoints: adminapi.EndpointsOf(s.Policy()),
-		KeyIDHashes: nodefiles.KeyIDHashes(s.Config.Credentials),
+		KeyIDHashes: nodefiles.KeyIDHashes(s.Config.Credentials), ConfigHash: s.ConfigHash,
 	}, nil
 }
 

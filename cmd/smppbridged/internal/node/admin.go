@@ -27,7 +27,8 @@ func newAdminAPI(n *Node, guard *access.Guard) *admin.Server {
 	return &admin.Server{
 		Config: &n.opts.Node, Log: n.log, LogLevel: n.logLevel, Metrics: n.Registry, Guard: guard, Audit: n.audit,
 		Starting: n.starting, Ready: n.Ready, Ending: n.ending, Dial: n.opts.Host.Dial,
-		Policy: func() *configs.Policy { return cmp.Or(n.PolicyInUse.Load(), &configs.Policy{}) },
+		ConfigHash: n.opts.ConfigHash,
+		Policy:     func() *configs.Policy { return cmp.Or(n.PolicyInUse.Load(), &configs.Policy{}) },
 		Reached: func(stage adminapi.Stage) bool {
 			return stage == adminapi.Always || stage == adminapi.Opened && n.opened.Load() || n.up.Load()
 		},

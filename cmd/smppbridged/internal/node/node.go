@@ -71,6 +71,7 @@ const announceWithin = 10 * time.Second
 type Options struct {
 	configs.Node
 	Host            Host
+	ConfigHash      string // see nodefiles.ConfigHash; empty without a configuration file
 	CallbackSecret  string
 	Credentials     map[string]aliyun.Credentials    // keyed by credential name
 	Logins          map[string]*upstream.Credentials // credentials for SMPP routes, keyed by name

@@ -16,11 +16,16 @@ func (p *probe) checkAliyunIntl(ctx context.Context) {
 	if p.failed() || p.keys == nil || !p.awaitKey(ctx) {
 		return
 	}
-	client, err := aliyunintl.New(aliyun.Config{
-		Routes: []aliyun.Route{{Name: p.Name, Endpoint: p.Addr, Plain: p.Plain, Credentials: p.keys, Timeout: p.Timeout}},
-	})
-	if err == nil {
-		_, err = client.Query(ctx, provider.Query{Route: p.Name, BizID: "1"})
+	route := aliyun.Route{Name: p.Name, Endpoint: p.Addr, Plain: p.Plain, Credentials: p.keys, Timeout: p.Timeout}
+	p.reportQuery("QueryMessage", TryAliyunIntl(ctx, route))
+}
+
+// TryAliyunIntl checks that the international API accepts a route's AccessKey. It sends no SMS.
+func TryAliyunIntl(ctx context.Context, route aliyun.Route) error {
+	client, err := aliyunintl.New(aliyun.Config{Routes: []aliyun.Route{route}})
+	if err != nil {
+		return err
 	}
-	p.reportQuery("QueryMessage", err)
+	_, err = client.Query(ctx, provider.Query{Route: route.Name, BizID: "1"})
+	return err
 }

@@ -44,6 +44,15 @@ func serviceOf(u unit.Unit) *Service {
 	return s
 }
 
+// UnreadableFiles returns a finding for each configured file that o.Service cannot read.
+func UnreadableFiles(o Options) []Finding {
+	d := &doctor{Options: o}
+	if d.checkConfiguration() {
+		d.checkService()
+	}
+	return slices.DeleteFunc(d.findings, func(f Finding) bool { return f.Result != Fail || f.Check != "configuration" })
+}
+
 // shareCommand returns the command that lets the service read a file, even a secret one.
 func (s *Service) shareCommand(file string) string {
 	return fmt.Sprintf("chown root:%s %s && chmod 0640 %[2]s", s.User.GroupName(), targetWord(file))

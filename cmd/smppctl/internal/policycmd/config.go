@@ -15,8 +15,8 @@ import (
 	"smppbridge/configs/textfile"
 )
 
-// NewConfig returns the command "smppctl config".
-func NewConfig() *cobra.Command {
+// NewConfig returns the command "smppctl config", with further subcommands from other packages.
+func NewConfig(others ...*cobra.Command) *cobra.Command {
 	var noSecrets bool
 	check := &cobra.Command{
 		Use:   "check FILE",
@@ -29,8 +29,9 @@ The command does not touch ports or the data directory, so the node may be runni
 		RunE: func(cmd *cobra.Command, args []string) error { return checkConfig(cmd, args[0], noSecrets) },
 	}
 	check.Flags().BoolVar(&noSecrets, "no-secrets", false, "skip keys and certificates, and allow a missing policy file; for checks on another machine")
-	config := &cobra.Command{Use: "config", Short: "Check the configuration of a node"}
+	config := &cobra.Command{Use: "config", Short: "Check the configuration of a node, or open a port"}
 	config.AddCommand(check)
+	config.AddCommand(others...)
 	return config
 }
 

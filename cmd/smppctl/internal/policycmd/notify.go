@@ -9,8 +9,8 @@ import (
 	"smppbridge/cmd/smppctl/internal/cli"
 )
 
-// NewNotify returns the command "smppctl notify".
-func NewNotify() *cobra.Command {
+// NewNotify returns the command "smppctl notify", with further subcommands from other packages.
+func NewNotify(others ...*cobra.Command) *cobra.Command {
 	var f EditFlags
 	test := &cobra.Command{
 		Use:   "test",
@@ -29,7 +29,8 @@ Any node can become the leader and report problems, so test each node of a clust
 	}
 	f.addNodeFlags(test)
 	cli.LangFlag(test, &f.lang)
-	cmd := &cobra.Command{Use: "notify", Short: "Test chat group notifications"}
+	cmd := &cobra.Command{Use: "notify", Short: "Connect a chat group, and test its notifications"}
 	cmd.AddCommand(test)
+	cmd.AddCommand(others...)
 	return cmd
 }

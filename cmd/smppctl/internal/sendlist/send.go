@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"context"
 	"crypto/tls"
+	"crypto/x509"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -49,9 +50,13 @@ func (l *List) Send(ctx context.Context, out io.Writer) error {
 	if len(lines) == 0 {
 		return nil
 	}
+	trust, err := l.trust()
+	if err != nil {
+		return err
+	}
 	s := &sender{List: l, out: out, total: len(lines), finished: l.opts.Now(), client: &http.Client{
 		Timeout:       requestTimeout,
-		Transport:     &http.Transport{Proxy: http.ProxyFromEnvironment, MaxIdleConnsPerHost: parallel},
+		Transport:     &http.Transport{Proxy: http.ProxyFromEnvironment, MaxIdleConnsPerHost: parallel, TLSClientConfig: trust},
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 	}}
 	defer s.client.CloseIdleConnections()
@@ -66,6 +71,20 @@ func (l *List) Send(ctx context.Context, out io.Writer) error {
 		group.Go(func() error { return s.sendLine(ctx, n) })
 	}
 	return group.Wait()
+}
+
+// trust returns the TLS settings for the HTTP API. The system's CAs stay trusted, because --ca-file
+// may be meant only for the admin listener.
+func (l *List) trust() (*tls.Config, error) {
+	usesTLS := strings.HasPrefix(strings.ToLower(l.opts.API), "https://")
+	if !usesTLS || l.opts.Admin.CAFile == "" {
+		return nil, nil
+	}
+	roots, err := x509.SystemCertPool()
+	if err != nil {
+		roots = x509.NewCertPool()
+	}
+	return &tls.Config{RootCAs: roots}, l.opts.Admin.AddCAs(roots)
 }
 
 // sendLine submits the message of one line, and retries until the message is accepted or has

@@ -4,6 +4,7 @@ import (
 	"crypto/x509"
 	"encoding/pem"
 	"net"
+	"slices"
 	"time"
 
 	"smppbridge/cmd/internal/nodefiles"
@@ -35,13 +36,27 @@ func (f *Folder) OpenConsole() ([]File, error) {
 		return nil, err
 	}
 	f.config, f.Node.HTTP = []byte(e.text), edited.HTTP
-	cert, err := nodefiles.SelfSigned("smppbridge console", 3650*24*time.Hour)
-	if err != nil {
-		return nil, err
+	cert, key, err := newCertificate("console", nil)
+	return []File{{ConsoleCertFile, cert, false}, {consoleKeyFile, key, true}}, err
+}
+
+// newCertificate returns the PEM files of a self-signed certificate for this machine's addresses,
+// and for further host names or addresses.
+func newCertificate(port string, names []string) (cert, key []byte, err error) {
+	addrs, _ := net.InterfaceAddrs() // Loopback and the names remain.
+	hosts := slices.Clone(names)
+	for _, addr := range addrs {
+		if network, ok := addr.(*net.IPNet); ok && network.IP.IsGlobalUnicast() {
+			hosts = append(hosts, network.IP.String())
+		}
 	}
-	key, err := x509.MarshalPKCS8PrivateKey(cert.PrivateKey)
-	return []File{
-		{ConsoleCertFile, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: cert.Certificate[0]}), false},
-		{consoleKeyFile, pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: key}), true},
-	}, err
+	slices.Sort(hosts)
+	pair, err := nodefiles.SelfSigned("smppbridge "+port, 3650*24*time.Hour, slices.Compact(hosts)...)
+	if err != nil {
+		return nil, nil, err
+	}
+	private, err := x509.MarshalPKCS8PrivateKey(pair.PrivateKey)
+	cert = pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: pair.Certificate[0]})
+	key = pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: private})
+	return cert, key, err
 }

@@ -1,10 +1,13 @@
-// Package setup writes the first files of a node, for "smppctl init" and "smppctl cluster add".
+// Package setup writes the files of a node: the first ones for "smppctl init" and "smppctl cluster add",
+// and later changes.
 //
 //	folder.go   checks a new node's folder, and writes its files
 //	member.go   gives a running node the certificate and the address of a cluster
 //	bundle.go   turns a member's files into those of a new node
 //	join.go     fits these files to the new machine
 //	console.go  opens the admin listener to other hosts
+//	change.go   checks, writes and restores a change of an existing node's files
+//	port.go     the change that opens a port
 //	backup.go   what "smppctl backup" reads and changes in a configuration
 //	editor.go   changes keys of a configuration
 //	service.go  systemd's drop-ins and commands

@@ -8,6 +8,7 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"syscall"
 	"time"
@@ -199,15 +200,22 @@ func (m *Member) configPermissions() (target string, p permissions, err error) {
 	if err != nil {
 		return "", p, err
 	}
+	p, err = permissionsOf(target)
+	return target, p, err
+}
+
+// permissionsOf returns the permissions that the replacement of a file must get.
+func permissionsOf(path string) (permissions, error) {
 	var old unix.Stat_t
-	if err := unix.Stat(target, &old); err != nil {
-		return "", p, err
+	if err := unix.Stat(path, &old); err != nil {
+		return permissions{}, err
 	}
-	p = permissions{fs.FileMode(old.Mode).Perm(), int(old.Uid), int(old.Gid)}
-	if os.Geteuid() != 0 {
-		p.group = -1 // The user may not be in that group.
+	p := permissions{fs.FileMode(old.Mode).Perm(), int(old.Uid), int(old.Gid)}
+	groups, _ := os.Getgroups() // After an error, the file gets this process's group.
+	if os.Geteuid() != 0 && !slices.Contains(groups, p.group) {
+		p.group = -1
 	}
-	return target, p, nil
+	return p, nil
 }
 
 // secretPermissions returns the permissions of a new secret, given those of the configuration.

@@ -8,6 +8,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
+	"syscall"
 
 	"smppbridge/cmd/internal/unit"
 )
@@ -31,7 +32,9 @@ func Systemctl(ctx context.Context, commands ...string) error {
 // RunSystemctl runs systemctl with each list of arguments, until one fails.
 func RunSystemctl(ctx context.Context, calls ...[]string) error {
 	for _, args := range calls {
-		if out, err := exec.CommandContext(ctx, "systemctl", args...).CombinedOutput(); err != nil {
+		cmd := exec.CommandContext(ctx, "systemctl", args...)
+		cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true} // The terminal's signals must not end it.
+		if out, err := cmd.CombinedOutput(); err != nil {
 			return fmt.Errorf("systemctl %s: %w: %s", strings.Join(args, " "), err, bytes.TrimSpace(out))
 		}
 	}

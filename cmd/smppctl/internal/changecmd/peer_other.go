@@ -1,0 +1,8 @@
+//go:build !linux
+
+package changecmd
+
+import "net"
+
+// peerPID returns 0, because only Linux has the service.
+func peerPID(*net.UnixConn) int { return 0 }
