@@ -202,7 +202,7 @@ else
 endif
 
 # Without root, these tests are skipped or check less.
-ROOT_PACKAGES = ./cmd/internal/runas ./cmd/smppctl/internal/doctor ./configs/credfile
+ROOT_PACKAGES = ./cmd/internal/runas ./cmd/smppctl/internal/doctor ./cmd/smppctl/internal/setup ./configs/credfile
 DISK_TESTS = $(shell grep -o '^func Test[[:alnum:]_]*' cluster/disk_test.go | cut -d ' ' -f 2 | paste -s -d '|')
 root-test: go-version
 	@out=$$($(GOTEST) -count=1 -v $(ROOT_PACKAGES) && $(GOTEST) -count=1 -v -run '^($(DISK_TESTS))$$' ./cluster); status=$$?; \

@@ -61,7 +61,7 @@ func (a *API) warnings() (w []error) {
 	case a.Insecure:
 		w = append(w, textfile.Errorf("api.insecure: passwords, texts and numbers cross the network unencrypted to %s; use it only on an isolated network", a.Listen))
 	case len(a.Proxy.From) == 0:
-		w = append(w, textfile.Errorf("api.listen: requests from other machines are refused; set api.tls, api.proxy.from or api.insecure"))
+		w = append(w, textfile.Errorf("api.listen: requests from other machines are refused; run `smppctl config open api`, or behind a proxy set api.proxy.from"))
 	}
 	return append(w, a.Proxy.warnings("api.proxy.from")...)
 }

@@ -44,8 +44,8 @@ func TestSecondDayWithoutAFile(t *testing.T) {
 	wantParts(t, run("", "account remove crm"), "Nothing was changed")
 	wantParts(t, run("y\n", "account remove crm"), "crm is removed")
 	wantParts(t, run("", "signature add 速通银行"), "Nothing to change")
-	wantParts(t, run("", "account add 901235 --protocol cmpp --sign none"), `listen: "127.0.0.1:7890"`)
-	wantParts(t, run("", "notify test"), "notify.url_file")
+	wantParts(t, run("", "account add 901235 --protocol cmpp --sign none"), "\nsudo smppctl config open cmpp")
+	wantParts(t, run("", "notify test"), "smppctl notify set")
 }
 
 // The test follows the advice of the commands word for word.

@@ -140,7 +140,7 @@ func connectionAdvice(err error) error {
 	case errors.As(err, new(x509.HostnameError)):
 		return textfile.Errorf("; use one of the certificate's names in --http")
 	case errors.Is(err, http.ErrSchemeMismatch):
-		return textfile.Errorf("; set http.tls on the node, or remove https:// from --http")
+		return textfile.Errorf("; run `smppctl config open console` on the node, or remove https:// from --http")
 	}
 	return textfile.Errorf("")
 }

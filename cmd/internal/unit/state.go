@@ -37,7 +37,10 @@ func CurrentState() State {
 func MainPID() int { return int(askProperties().number("MainPID")) }
 
 // LastError returns why the service does not stay up, or "" if the journal does not show it.
-func LastError() string { return askState().LastError }
+func LastError() string {
+	_ = exec.Command("journalctl", "--sync").Run() // The last lines may be on their way. Before 228, this fails.
+	return askState().LastError
+}
 
 func askState() State {
 	const patience, pause = 5 * time.Second, 250 * time.Millisecond

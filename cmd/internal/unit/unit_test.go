@@ -88,3 +88,17 @@ esac
 		t.Errorf("asked = %t, but HasSystemd = %t", asked, HasSystemd())
 	}
 }
+
+func TestPassesOtherThan(t *testing.T) {
+	for line, want := range map[string]bool{
+		"LoadCredential=key:/etc/smppbridge/key\nSetCredential=key:missing": false,
+		"LoadCredential=other:/srv/key":                                     false,
+		"LoadCredential=key:/srv/key":                                       true,
+		"LoadCredentialEncrypted=key":                                       true,
+		"ImportCredential=k*":                                               true,
+	} {
+		if got := Parse("systemd 252", line).PassesOtherThan("/etc/smppbridge/key"); got != want {
+			t.Errorf("%s: got %t, want %t", line, got, want)
+		}
+	}
+}

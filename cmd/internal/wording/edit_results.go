@@ -44,13 +44,17 @@ func (l *Language) SignatureUsers(done adminapi.PolicyEdit) string {
 // A Todo is something that a change of the policy still needs.
 type Todo struct {
 	Sentence string
-	Lines    string // for the node's configuration, or ""
+	Lines    string // a command to run on the nodes, or ""
 }
 
 // Todos lists the ports to open and the prices to set after a change of the policy.
 func (l *Language) Todos(c adminapi.PolicyChange) (list []Todo) {
 	for _, protocol := range slices.Sorted(maps.Keys(c.ClosedPorts)) {
-		list = append(list, Todo{l.Text("edit.open_port." + protocol), c.ClosedPorts[protocol]})
+		port := protocol
+		if protocol == adminapi.ProtocolHTTP {
+			port = "api"
+		}
+		list = append(list, Todo{l.Text("edit.open_port." + protocol), "sudo smppctl config open " + port})
 	}
 	if len(c.Unpriced) > 0 {
 		list = append(list, Todo{Sentence: l.Text("edit.unpriced", l.ClassNames(c.Unpriced))})

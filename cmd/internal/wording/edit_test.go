@@ -9,7 +9,7 @@ import (
 func TestAdviceInTheConsoleNamesNoCommand(t *testing.T) {
 	t.Parallel()
 	// The console has no page for these commands.
-	onlyInShell := regexp.MustCompile(`smppctl (backup|cluster transfer|doctor|incoming|undrain|user)\b`)
+	onlyInShell := regexp.MustCompile(`smppctl (accesskey|backup|cluster transfer|doctor|incoming|notify set|undrain|user)\b`)
 	advice := regexp.MustCompile(`^(staff|kept\.staff|problem|next|texts|edit\.rule)\.|^successor\.paused`)
 	for code, l := range ForConsole() {
 		for key, text := range l.words {

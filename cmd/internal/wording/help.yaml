@@ -43,7 +43,8 @@
 'Show and manage the members of a cluster': '查看和管理集群成员'
 'Compare routes by delivery rate, delivery latency and cost': '比较各通道的送达率、送达耗时和费用'
 'Generate the autocompletion script for the specified shell': '生成指定 shell 的自动补全脚本'
-'Check the configuration of a node': '检查节点配置'
+'Check the configuration of a node, or open a port': '检查节点配置，或开启端口'
+'Replace the AccessKey of Alibaba Cloud': '更换阿里云的 AccessKey'
 'Show delivery statistics, or the reasons why messages failed': '统计送达情况或失败原因'
 'List or remove the phone numbers that are refused as nonexistent': '查看空号名单，或将号码移出'
 'Block all messages to a phone number, from all accounts': '屏蔽号码（黑名单），所有账号都不再向其发送'
@@ -60,7 +61,7 @@
 'Log in, and save a token for the other commands': '登录并保存令牌，供其他命令使用'
 'Show one node''s log level, or change it for a limited time': '查看或临时修改某个节点的日志级别'
 'Revoke and delete the token that login saved': '吊销并删除登录时保存的令牌'
-'Test chat group notifications': '测试群机器人通知'
+'Connect a chat group, and test its notifications': '配置和测试群通知'
 'Show and change an account''s opt-out list': '查看和修改账号的退订名单'
 'Show how each result code of the SMS API is handled': '查看短信 API 各返回码的处理方式'
 'Pause all sending, or an account, a template, a route or a prefix': '暂停全部发送，或某个账号、模板、通道、号段'
@@ -617,6 +618,34 @@
 # man
 'Write the man pages into a directory': '将 man 手册页写入目录'
 
+# accesskey replace, config open and notify set
+'The command checks the whole configuration, asks, and writes the files. It restarts the service if needed, and restores the old files if the node then fails. For a stopped node, or without systemd, it names the remaining step. In a cluster, run it on each member in turn.': |-
+  命令先检查整个配置，经确认后写入文件，必要时重启服务；如果节点随后出错，则恢复原来的文件。
+  节点未运行或不由 systemd 管理时，命令会给出剩下的步骤。集群的每个成员都要依次运行此命令。
+'Check a new AccessKey, and make the node use it': '检查新的 AccessKey，并让节点改用它'
+'Replace the AccessKey in the file of credentials.default. FILE is AccessKey.csv from Alibaba Cloud''s console, or - for standard input. The command first queries the active policy''s routes and queues with the new key, and refuses a cloud account that has none of the policy''s templates. It sends no SMS.': |-
+  更换 credentials.default 的密钥文件中的 AccessKey。FILE 是从阿里云控制台下载的 AccessKey.csv，- 表示标准输入。
+  命令先用新密钥查询生效策略中的通道和队列；如果该云账号没有策略中的任何模板，则拒绝更换。此命令不发送短信。
+'accept a key that cannot be checked or is from another cloud account, but never a wrong ID or secret': '接受无法检查或属于其他云账号的密钥；ID 或 Secret 有误时仍会拒绝'
+'For Alibaba Cloud''s AccessKey, use "smppctl accesskey replace".': |-
+  如需更换阿里云的 AccessKey，请使用“smppctl accesskey replace”。
+'Open the HTTP API, the CMPP port or the console': '开启 HTTP 接口、CMPP 端口或控制台'
+'Open the HTTP API, the CMPP port or the web console. ADDRESS is a port, a host or both. The default is the configured port, or else the usual one, for other hosts too. The console then requires a login.': |-
+  开启 HTTP 接口、CMPP 端口或控制台。ADDRESS 可以是端口、主机地址或两者的组合。
+  默认使用已配置的端口（未配置时用常用端口），并允许其他主机访问。控制台开启后须登录才能使用。
+'A port for other hosts gets HTTPS, with a self-signed certificate for this machine''s addresses and each --name. Loopback, CMPP and --insecure stay without TLS. Existing TLS and proxy settings never change.': |-
+  对其他主机开放的端口使用 HTTPS，命令会为本机的地址和每个 --name 生成自签名证书。
+  回环地址、CMPP 和 --insecure 不使用 TLS。已有的 TLS 和代理配置不会被修改。
+'a further HOST name or address under which clients reach the port; repeatable': '客户端访问该端口所用的其他域名或地址（HOST）；可重复指定'
+'accept plain HTTP from other hosts; only for an isolated network': '接受其他主机的明文 HTTP；仅用于隔离的网络'
+'Connect a chat group, and send it a test notification': '配置群通知，并发送一条测试通知'
+'Connect a DingTalk, WeCom or Feishu group, which then hears of serious problems. The command asks for the bot''s webhook URL and its secret. From a pipe, it reads the URL and the optional secret as two lines. With --daily-at, an empty URL keeps the current bot. The node then sends a test notification.': |-
+  接入钉钉、企业微信或飞书群，出现严重问题时通知该群。命令会询问机器人的 Webhook 地址和加签密钥。
+  从管道输入时，第一行是地址，第二行是可选的加签密钥。指定 --daily-at 时，地址留空表示沿用现有的机器人。
+  随后节点会发送一条测试通知。
+'TIME of the daily summary in UTC+8, such as 09:00, or none (default: unchanged)': '发送日报的时间（TIME，北京时间），如 09:00；none 表示不发送（默认不变）'
+'the node''s configuration file': '节点的配置文件'
+
 # notify
 'Send a test notification to the chat group': '向群里发送一条测试通知'
 'Make the node send a test notification to the bot in its notify.url_file. Any node can become the leader and report problems, so test each node of a cluster.': |-
@@ -815,6 +844,7 @@
   失败的行写入“名单文件名.failed.csv”。所有行都被节点受理时，退出码为 0。
 'address of the node''s SMPP listener': '节点的 SMPP 监听地址'
 'list: address or URL of the node''s HTTP API': '群发：节点 HTTP 接口的地址或 URL'
+'If --api begins with https://, the command also trusts the certificates in --ca-file.': '--api 以 https:// 开头时，命令也信任 --ca-file 中的证书。'
 'use CMPP of this version, 2 or 3; the password is the secret, and --addr defaults to 127.0.0.1:7890': '改用 CMPP，版本为 2 或 3；密码即密钥，--addr 默认为 127.0.0.1:7890'
 'list: column of the phone numbers, counted from 1 (default: detect it)': '群发：手机号所在的列，从 1 开始（默认：自动识别）'
 'list: show the examples and the cost, and send nothing': '群发：只显示示例和费用，不发送'

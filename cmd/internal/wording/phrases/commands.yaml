@@ -5,7 +5,7 @@
 'there are no users yet: run `smppctl user add NAME --role admin` on the node, then `smppctl login`': '尚未创建用户：请在节点上运行 `smppctl user add NAME --role admin`，再运行 `smppctl login`'
 'the name or password is wrong': '用户名或密码错误'
 'too many wrong passwords; try again later': '密码错误次数过多，请稍后再试'
-'passwords and tokens are not accepted over plain HTTP from other hosts; see http.tls in the node''s configuration': '不接受其他主机通过明文 HTTP 发送的密码和令牌；请在节点配置中设置 http.tls'
+'passwords and tokens are not accepted over plain HTTP from other hosts; run `smppctl config open console` on the node': '不接受其他主机通过明文 HTTP 发送的密码和令牌；请在节点上运行 `smppctl config open console`'
 'no such user': '没有该用户'
 'at least one user must have the role admin: add an admin first, or run `smppctl user remove --all` to turn logins off': '必须至少有一个管理员（admin）：请先添加管理员，或运行 `smppctl user remove --all` 关闭登录'
 'there are too many users or tokens; remove some users': '用户或令牌过多，请删除部分用户'

@@ -3,7 +3,7 @@
 '%d of %d done%s': '已完成 %d / %d%s'
 '%d of %d lines failed or remain; they are in %s': '共 %[2]d 行，其中 %[1]d 行失败或尚未完成，已写入 %[3]s'
 '%s (code %d)': '%s（返回码 %d）'
-'--api: %w': '请求 HTTP 接口失败，请确认节点已配置 api.listen，且 --api 是该地址。%w'
+'--api: %w': '请求 HTTP 接口失败，请确认节点已开启该接口（smppctl config open api），且 --api 是它的地址。%w'
 '--api: the answer (%s) is not from the HTTP API': '--api：收到的响应（%s）并非来自 HTTP 接口'
 '--column: the first column is 1': '--column：列号从 1 开始'
 '--list needs a file, because the progress is saved next to it': '--list 必须指定文件，因为进度要保存在它旁边'

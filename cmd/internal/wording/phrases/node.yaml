@@ -48,7 +48,7 @@
 '; use sudo': '，请使用 sudo'
 '; name the CA''s certificate with --ca-file': '，请用 --ca-file 指定 CA 证书'
 '; use one of the certificate''s names in --http': '，请在 --http 中使用证书所含的名称'
-'; set http.tls on the node, or remove https:// from --http': '，请在节点上设置 http.tls，或去掉 --http 中的 https://'
+'; run `smppctl config open console` on the node, or remove https:// from --http': '，请在节点上运行 `smppctl config open console`，或去掉 --http 中的 https://'
 
 # Errors of smppctl where and bill.
 'no recent message has this id; for a phone number, use smppctl find --phone': '近期没有该编号的短信；如需按手机号查找，请使用 smppctl find --phone'

@@ -11,7 +11,7 @@ next.RouteStopped.balance.failed: ["Top up the account in the provider's console
 cure.no_balance: ["The cloud account's balance is too low, or its service is suspended. Top it up.", "云账号余额不足或业务已停机，请充值。"]
 
 cause.bad_key: ["the credentials are missing, wrong or expired", "密钥缺失、错误或已过期"]
-next.RouteStopped.key: ["Put a valid key into the key file of each node. If systemd passes the file, restart the nodes.", "请把有效的密钥写入各节点的密钥文件。如果文件由 systemd 传入，还需重启节点。"]
+next.RouteStopped.key: ["Put a valid key on each node. For Alibaba Cloud's default AccessKey, run `sudo smppctl accesskey replace FILE`. For other credentials, overwrite the key file, and restart the node.", "请为各节点换上有效的密钥。阿里云的默认 AccessKey 请用 `sudo smppctl accesskey replace FILE` 更换；其他密钥请覆盖密钥文件，再重启节点。"]
 cure.wrong_id: ["Alibaba Cloud does not know this AccessKey ID, or the key is disabled. Check it in the RAM console.", "该 AccessKey ID 不存在或已被禁用。请在 RAM 控制台检查。"]
 cure.wrong_id.query: ["Correct the AccessKey ID of credentials.{1}, or enable the key in the RAM console.", "请修正 credentials.{1} 的 AccessKey ID，或在 RAM 控制台启用该密钥。"]
 cure.bad_token: ["The security token of this temporary key is missing, wrong or expired. Get a new key, or use the AccessKey of a RAM user.", "该临时密钥的安全令牌缺失、错误或已过期。请重新获取，或改用 RAM 用户的 AccessKey。"]
@@ -22,7 +22,7 @@ next.RouteStopped.other_address: ["In the RAM console, add the public address of
 cure.other_address: ["The AccessKey is limited to other addresses. Add this machine's public address to the key's network policy in the RAM console.", "该 AccessKey 限制了来源地址。请在 RAM 控制台把本机的公网地址加入它的网络访问限制策略。"]
 
 cause.address_or_key: ["the AccessKey is limited to other addresses, or is not valid", "AccessKey 限制了来源地址，或已失效"]
-next.RouteStopped.address_or_key: ["In the RAM console, add the public address of each node to the key's network policy. If the key has no such policy, replace the key.", "请在 RAM 控制台把每个节点的公网地址加入该密钥的网络访问限制策略。如果该密钥没有此类策略，请更换密钥。"]
+next.RouteStopped.address_or_key: ["In the RAM console, add the public address of each node to the key's network policy. If the key has no such policy, replace the key with `sudo smppctl accesskey replace FILE`.", "请在 RAM 控制台把每个节点的公网地址加入该密钥的网络访问限制策略。如果该密钥没有此类策略，请用 `sudo smppctl accesskey replace FILE` 更换密钥。"]
 cure.address_or_key: ["Alibaba Cloud has refused this AccessKey. In the RAM console, check that it is enabled, and that its network policy allows this machine's public address.", "阿里云拒绝了该 AccessKey。请在 RAM 控制台确认它已启用，且其网络访问限制策略允许本机的公网地址。"]
 
 cause.signature: ["the credentials are wrong, or a gateway changes the request, such as its Host header", "密钥错误，或网关改动了请求（如 Host 头）"]
@@ -50,7 +50,7 @@ next.RouteStopped.not_opened: ["Open the SMS service in Alibaba Cloud's console,
 cure.not_opened: ["The SMS service is not opened for this cloud account. Open it in Alibaba Cloud's SMS console.", "该云账号尚未开通短信服务，请在阿里云短信控制台开通。"]
 
 cause.wrong_account: ["the cloud account or its AccessKey is wrong", "使用了错误的云账号或 AccessKey"]
-next.RouteStopped.wrong_account: ["Put a key of the cloud account that owns the signatures into the key file of each node. If systemd passes the file, restart the nodes.", "请把签名所属云账号的密钥写入各节点的密钥文件。如果文件由 systemd 传入，还需重启节点。"]
+next.RouteStopped.wrong_account: ["Put a key of the cloud account that owns the signatures on each node. For Alibaba Cloud's default AccessKey, run `sudo smppctl accesskey replace FILE`. For other credentials, overwrite the key file, and restart the node.", "请为各节点换上签名所属云账号的密钥。阿里云的默认 AccessKey 请用 `sudo smppctl accesskey replace FILE` 更换；其他密钥请覆盖密钥文件，再重启节点。"]
 cure.wrong_account: ["The cloud account or its AccessKey is wrong. Use a key of the cloud account that owns the signatures.", "使用了错误的云账号或 AccessKey，请改用签名所属云账号的密钥。"]
 
 cause.restricted: ["the cloud account is frozen or restricted", "云账号被冻结或受限"]

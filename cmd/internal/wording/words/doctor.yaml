@@ -1,7 +1,7 @@
 # The failed checks of "smppctl init" and "smppctl doctor". More cures are in account_errors.yaml.
 doctor.failed: ["at least one check failed", "至少有一项检查失败"]
 doctor.nobody_told: ["no chat group is set, so nobody is told of a problem unless Prometheus watches this node", "未配置群通知：除非有 Prometheus 监控本节点，否则出现问题时不会通知任何人"]
-doctor.nobody_told.advice: ["Set notify.url_file and notify.daily_at. The manual's page Monitoring has the steps.", "请设置 notify.url_file 和 notify.daily_at，步骤见手册的“监控”页。"]
+doctor.nobody_told.advice: ["Run: {1}", "请运行：{1}"]
 doctor.result.ok: ["ok", "正常"]
 doctor.result.info: ["info", "提示"]
 doctor.result.warn: ["WARN", "警告"]
@@ -36,6 +36,8 @@ cure.queue_name: ["Turn on the queue in Alibaba Cloud's SMS console, and copy it
 cure.queue_look: ["Compare the queue's name in the policy with Alibaba Cloud's SMS console. If a running node cannot read the queue either, smppctl problems says so.", "请核对策略中的队列名称是否与阿里云短信控制台一致。如果运行中的节点同样无法读取该队列，smppctl problems 会列出这个问题。"]
 cure.queue_no_answer: ["The queue service does not answer. Check the firewall and the security group. Behind a proxy, set HTTPS_PROXY.", "队列服务没有应答。请检查防火墙和安全组；如需代理，请设置 HTTPS_PROXY。"]
 doctor.queue: ["queue", "队列"]
+doctor.make_certificate: ["Add the missing file. If both files are missing, this command creates a self-signed certificate: {1}", "请补上缺少的文件。如果证书和私钥都不存在，可用以下命令生成自签名证书：{1}"]
+doctor.replace_key: ["To replace a key file, run: {1}", "如需更换密钥文件，请运行：{1}"]
 doctor.queue_ok: ["{1}: the key may fetch its credentials", "{1}：AccessKey 可以获取队列的临时凭证"]
 
 # "smppctl doctor --send": its questions and errors.

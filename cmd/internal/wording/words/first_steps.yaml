@@ -13,6 +13,6 @@ steps.reports.how: ["The first one normally comes within a minute of the test.",
 steps.user: ["Add the first user", "创建第一个用户"]
 steps.user.how: ["Until then, the console needs no login. Run on the node: smppctl user add NAME --role admin", "在此之前，控制台无需登录即可使用。请在节点上运行：smppctl user add NAME --role admin"]
 steps.chat: ["Connect a chat group", "配置群通知"]
-steps.chat.how: ["A robot of DingTalk, WeCom or Feishu then tells you when messages stop arriving.", "短信发不出去时，钉钉、企业微信或飞书的群机器人会通知您。"]
+steps.chat.how: ["A robot of DingTalk, WeCom or Feishu then tells you when messages stop arriving. Run on the node: sudo smppctl notify set", "短信发不出去时，钉钉、企业微信或飞书的群机器人会通知您。请在节点上运行：sudo smppctl notify set"]
 steps.backup: ["Make the first backup", "完成首次备份"]
 steps.backup.how: ["You need one to rebuild a failed server. Mount another machine's folder, and run on the node: smppctl backup DIR --schedule", "服务器损坏后要靠备份恢复。请挂载另一台机器上的目录，再在节点上运行：smppctl backup 目录 --schedule"]

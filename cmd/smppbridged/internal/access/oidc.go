@@ -67,7 +67,7 @@ func (h *OIDCLogin) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case h.Config.OIDC.Issuer == "":
 		http.Error(w, "OpenID Connect is off. Set http.oidc in the node's configuration.", http.StatusNotFound)
 	case !caller.Encrypted && !h.Config.Insecure && !net.ParseIP(caller.Address).IsLoopback():
-		http.Error(w, "A login needs HTTPS. Set http.tls or http.proxy.from.", http.StatusForbidden)
+		http.Error(w, "A login needs HTTPS. Run `smppctl config open console` on the node, or behind a proxy set http.proxy.from.", http.StatusForbidden)
 	case requests > maxRequests:
 		http.Error(w, "Too many logins are in progress. Try again later.", http.StatusServiceUnavailable)
 	case query.Has("code") || query.Has("error"):

@@ -56,7 +56,7 @@ func (s *Server) addAccount(r request, req adminapi.NewAccount) (out adminapi.Po
 	out.Addresses = s.addresses(req.Protocol)
 	warned := slices.ContainsFunc(out.Warnings, func(w string) bool { return strings.Contains(w, "cmpp.listen") })
 	if isCMPP && len(out.Addresses) == 0 && !warned {
-		out.Warnings = append(out.Warnings, "this node has no cmpp.listen: set it in smppbridged.yaml, and restart the node")
+		out.Warnings = append(out.Warnings, "this node has no cmpp.listen: run `sudo smppctl config open cmpp` on the node")
 	}
 	if !isCMPP || req.DryRun {
 		return out, nil

@@ -84,7 +84,7 @@ func (a *adminListener) explainWrongPort(next http.Handler) http.Handler {
 		advice := "uses the address in the setting api.listen"
 		switch n := a.node; {
 		case n.opts.API.Listen == "":
-			advice = "is off; an operator can enable it with the setting api.listen"
+			advice = "is off; an operator can enable it with `smppctl config open api`"
 		case n.up.Load(): // APIAddr is safe to read only after startup.
 			_, port, _ := net.SplitHostPort(n.APIAddr.String())
 			advice = "listens on port " + port

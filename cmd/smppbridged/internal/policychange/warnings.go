@@ -55,10 +55,10 @@ func listenerWarnings(node *configs.Node, old, next *configs.Policy) (warnings [
 		return !slices.ContainsFunc(old.Accounts, uses) && slices.ContainsFunc(next.Accounts, uses)
 	}
 	if node.API.Listen == "" && isFirst(usesHTTP) {
-		warnings = append(warnings, textfile.Errorf("an account has the bind type http, but this node has no api.listen: set it in smppbridged.yaml, and restart the node"))
+		warnings = append(warnings, textfile.Errorf("an account has the bind type http, but this node has no api.listen: run `sudo smppctl config open api` on the node"))
 	}
 	if node.CMPP.Listen == "" && isFirst(usesCMPP) {
-		warnings = append(warnings, textfile.Errorf("an account has the protocol cmpp, but this node has no cmpp.listen: set it in smppbridged.yaml, and restart the node"))
+		warnings = append(warnings, textfile.Errorf("an account has the protocol cmpp, but this node has no cmpp.listen: run `sudo smppctl config open cmpp` on the node"))
 	}
 	return warnings
 }

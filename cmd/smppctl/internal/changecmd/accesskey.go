@@ -18,7 +18,6 @@ import (
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/nodefiles"
 	"smppbridge/cmd/internal/policytext"
-	"smppbridge/cmd/internal/runas"
 	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/cmd/smppctl/internal/doctor"
 	"smppbridge/configs"
@@ -247,10 +246,5 @@ func (*keyReplacement) verify(ctx context.Context, s *session) error {
 }
 
 func (*keyReplacement) advise(s *session, _ bool) {
-	trial, backup := "sudo smppctl doctor --send PHONE", "sudo smppctl backup DIR"
-	if !runas.IsServiceConfig(s.change.File) {
-		option := " --config " + cli.ShellWord(s.change.File)
-		trial, backup = "smppctl doctor --send PHONE"+option, "smppctl backup DIR"+option
-	}
-	s.say("key.next", trial, backup)
+	s.say("key.next", cli.NodeCommand("doctor --send PHONE", s.change.File), cli.NodeCommand("backup DIR", s.change.File))
 }

@@ -3,6 +3,7 @@
 // write it, restart the node if needed, confirm the result, and roll back after a failure.
 //
 //	change.go     the shared steps
+//	checks.go     what must hold before a restart
 //	node.go       what the running node has, and its restart
 //	accesskey.go, notify.go, open.go  the commands
 package changecmd
@@ -12,17 +13,13 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"maps"
-	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/runas"
-	"smppbridge/cmd/internal/unit"
 	"smppbridge/cmd/smppctl/internal/cli"
-	"smppbridge/cmd/smppctl/internal/doctor"
 	"smppbridge/cmd/smppctl/internal/setup"
 	"smppbridge/cmd/smppctl/internal/setupcmd"
 )
@@ -138,18 +135,11 @@ func (s *session) prepare(t task) (err error) {
 	if err := s.change.Prepare(); err != nil {
 		return err
 	}
-	// An unrelated fault would also keep the node from starting after the rollback.
-	if err := s.change.Check(); err != nil {
-		return s.fail("invalid", err)
+	if err := s.checkFiles(); err != nil {
+		return err
 	}
-	if s.node == nil {
-		return nil
-	}
-	listeners := adminapi.ListenersOf(s.change.Node)
-	for _, key := range slices.Sorted(maps.Keys(listeners)) {
-		if err := s.checkPort(key, listeners[key]); err != nil {
-			return err
-		}
+	if s.node != nil && s.node.differsFrom(s.change) {
+		return s.checkRestart()
 	}
 	return nil
 }
@@ -163,8 +153,15 @@ func (s *session) preview(restarts bool) {
 	for _, line := range s.change.Diff() {
 		fmt.Fprintln(s.Cmd.OutOrStdout(), line)
 	}
-	if restarts {
-		s.say("will_restart")
+	if !restarts {
+		return
+	}
+	s.say("will_restart")
+	if !s.node.wasReady {
+		s.say("not_ready")
+	}
+	if !s.node.hasSettings(s.change.Old) {
+		s.say("earlier_edits", s.change.File)
 	}
 }
 
@@ -175,7 +172,7 @@ func (s *session) apply(ctx context.Context, t task, restarts, isActive bool) er
 		return err
 	}
 	defer unlock()
-	if err := s.write(restarts); err != nil {
+	if err := s.write(); err != nil {
 		return s.rollBack(ctx, err, false)
 	}
 	if restarts {
@@ -191,25 +188,11 @@ func (s *session) apply(ctx context.Context, t task, restarts, isActive bool) er
 }
 
 // write writes the files, and checks them as they now are.
-func (s *session) write(restarts bool) error {
+func (s *session) write() error {
 	if err := s.change.Write(); err != nil {
 		return s.fail("not_written", err)
 	}
-	if err := s.change.Check(); err != nil {
-		return s.fail("invalid", err)
-	}
-	if !restarts || !runas.IsServiceConfig(s.change.File) {
-		return nil
-	}
-	var faults []string
-	o := doctor.Options{File: s.change.File, Service: doctor.InstalledService(), Words: cli.WordsOf(s.Cmd)}
-	for _, f := range doctor.UnreadableFiles(o) {
-		faults = append(faults, f.Text, f.Advice)
-	}
-	if len(faults) > 0 {
-		return s.fail("invalid", strings.Join(faults, "\n"))
-	}
-	return nil
+	return s.checkFiles()
 }
 
 // confirm checks through the admin socket that the node runs with the change.
@@ -245,7 +228,7 @@ func (s *session) sayState(isActive bool) {
 		s.say("active")
 	case s.node != nil:
 		s.say("restart_by_hand", command)
-	case s.change.Service && unit.HasSystemd():
+	case s.usesSystemd():
 		s.say("start_by_hand", "sudo systemctl start smppbridged")
 	default:
 		s.say("start_by_hand", command)
@@ -255,16 +238,16 @@ func (s *session) sayState(isActive bool) {
 func (s *session) sayOtherMembers() {
 	cluster := s.change.Node.Cluster
 	switch {
-	case s.node != nil && len(s.node.others) > 0:
-		s.say("other_members", strings.Join(s.node.others, ", "))
+	case s.node != nil && len(s.node.otherMembers()) > 0:
+		s.say("other_members", strings.Join(s.node.otherMembers(), ", "))
 	case s.node == nil && (cluster.TLS.Used() || cluster.Insecure):
 		s.say("unknown_members")
 	}
 }
 
-// command returns a command line of smppctl for this node.
-func (s *session) command(words string) string {
-	if s.change.Service {
+// adminCommand returns the command line of smppctl for a call through this node's admin socket.
+func (s *session) adminCommand(words string) string {
+	if s.usesSystemd() {
 		words = "sudo smppctl " + words
 	} else {
 		words = "smppctl " + words

@@ -9,7 +9,6 @@ import (
 	"net"
 	"os"
 	"path/filepath"
-	"slices"
 	"strconv"
 	"strings"
 	"syscall"
@@ -29,10 +28,10 @@ const readyWithin = time.Minute
 
 // A node is the running node of a configuration.
 type node struct {
-	admin     adminapi.Client // through admin.sock
-	isService bool            // its process is that of the systemd service
-	wasReady  bool            // before the change
-	others    []string        // the cluster's other members
+	admin     adminapi.Client  // through admin.sock
+	isService bool             // its process is that of the systemd service
+	wasReady  bool             // before the change
+	cluster   adminapi.Cluster // zero while the node starts
 
 	// refresh updates these fields.
 	pid   int               // 0 if it is unknown
@@ -59,15 +58,18 @@ func (s *session) findNode() error {
 	}
 	n.isService = n.pid != 0 && n.pid == unit.MainPID()
 	n.wasReady = n.ready(ctx) == nil
-	cluster, _ := adminapi.GetCluster.Call(ctx, n.admin, adminapi.Empty{}, nil) // A starting node knows no members.
-	for _, m := range cluster.Members {
-		if m.ID != cluster.Node {
-			n.others = append(n.others, fmt.Sprintf("%s (%s)", m.ID, m.Addr))
-		}
-	}
+	n.cluster, _ = adminapi.GetCluster.Call(ctx, n.admin, adminapi.Empty{}, nil) // A starting node knows no members.
 	s.node = n
 	s.change.Service = s.change.Service || n.isService
 	return nil
+}
+
+// usesSystemd reports whether the service runs the node, or will. A container has the service's files too.
+func (s *session) usesSystemd() bool {
+	if s.node != nil {
+		return s.node.isService
+	}
+	return s.change.Service && unit.HasSystemd()
 }
 
 // refresh finds the process behind the admin socket, and asks for its settings.
@@ -97,6 +99,16 @@ func environmentOf(pid int) map[string]string {
 	return env
 }
 
+// otherMembers returns the names and addresses of the cluster's other members.
+func (n *node) otherMembers() (members []string) {
+	for _, m := range n.cluster.Members {
+		if m.ID != n.cluster.Node {
+			members = append(members, fmt.Sprintf("%s (%s)", m.ID, m.Addr))
+		}
+	}
+	return members
+}
+
 // ready returns why the node would not accept a message, or nil.
 func (n *node) ready(ctx context.Context) error {
 	status, err := adminapi.GetStatus.Call(ctx, n.admin, adminapi.Empty{}, nil)
@@ -106,36 +118,42 @@ func (n *node) ready(ctx context.Context) error {
 	return err
 }
 
+// hasSettings reports whether the node is known to have started with the settings.
+func (n *node) hasSettings(settings *configs.Node) bool {
+	return n.setup.ConfigHash == nodefiles.ConfigHash(*settings)
+}
+
 // differsFrom reports whether the node needs a restart to use the change. It reloads the files that it
 // reads itself, but systemd copies a credential only at the start.
 func (n *node) differsFrom(c *setup.Change) bool {
-	if n.setup.ConfigHash != nodefiles.ConfigHash(*c.Node) {
+	if !n.hasSettings(c.Node) {
 		return true
 	}
 	for name, content := range c.Credentials() {
-		if n.hasOtherCopy(name, content, c.Path(name)) {
+		copied, err := n.credential(name, c.Path(name))
+		if err != nil || copied != nil && !bytes.Equal(copied, content) {
 			return true
 		}
 	}
 	return false
 }
 
-// hasOtherCopy compares the whole content of a credential, because the hash of a key's ID misses a
-// corrected secret.
-func (n *node) hasOtherCopy(name string, content []byte, original string) bool {
+// credential returns systemd's copy of a file. It returns nil and no error if the node reads the
+// original. Only the whole content shows a corrected secret, which the hash of a key's ID misses.
+func (n *node) credential(name, original string) ([]byte, error) {
 	dir := n.env["CREDENTIALS_DIRECTORY"]
-	if readsOriginal := dir == "" || filepath.Join(dir, name) == original; readsOriginal {
-		return false
+	if readsOriginal := dir == "" || unit.Resolve(filepath.Join(dir, name)) == unit.Resolve(original); readsOriginal {
+		return nil, nil
 	}
 	// Only the service's own mount namespace may show the folder.
-	copied, err := os.ReadFile(filepath.Join("/proc", strconv.Itoa(n.pid), "root", dir, name))
-	return err != nil || !bytes.Equal(copied, content)
+	return os.ReadFile(filepath.Join("/proc", strconv.Itoa(n.pid), "root", dir, name))
 }
 
 // restart restarts the service, and waits until the node works as well as it did before.
 func (s *session) restart(ctx context.Context) error {
 	s.say("restarting")
-	if err := setup.Systemctl(ctx, "restart"); err != nil {
+	// A daemon-reload would activate a drop-in that nobody has tried, and no rollback could undo that.
+	if err := setup.RunSystemctl(ctx, []string{"restart", "smppbridged"}); err != nil {
 		return s.startFailure(err)
 	}
 	for deadline := time.Now().Add(readyWithin); ; time.Sleep(200 * time.Millisecond) {
@@ -158,53 +176,4 @@ func (s *session) startFailure(seen error) error {
 		return s.fail("not_started", last)
 	}
 	return s.fail("not_started", seen)
-}
-
-// checkPort refuses an address on which the node could not listen.
-func (s *session) checkPort(key, addr string) error {
-	if addr == "" || s.node != nil && s.node.setup.Listeners[key] == addr {
-		return nil
-	}
-	host, port, _ := net.SplitHostPort(addr) // The address is valid.
-	number, _ := strconv.Atoi(port)
-	isPrivileged := number > 0 && number < 1024
-	if isPrivileged && s.change.Service && !mayUseLowPorts() {
-		return s.fail("low_port", key, addr)
-	}
-	probe := addr
-	if s.node != nil && s.node.blocks(host, port) {
-		probe = net.JoinHostPort(host, "0")
-	}
-	l, err := net.Listen("tcp", probe)
-	switch {
-	case errors.Is(err, syscall.EADDRINUSE):
-		return s.fail("port_taken", key, addr, port)
-	case errors.Is(err, fs.ErrPermission):
-		return s.fail("low_port", key, addr)
-	case err != nil:
-		return s.fail("bad_host", key, addr, err)
-	}
-	return l.Close()
-}
-
-// mayUseLowPorts reports whether a drop-in lets the service listen below port 1024.
-func mayUseLowPorts() bool {
-	return slices.Contains(unit.Installed().Words("AmbientCapabilities"), "CAP_NET_BIND_SERVICE")
-}
-
-// blocks reports whether one of the node's own listeners may keep others from the address.
-func (n *node) blocks(host, port string) bool {
-	for _, addr := range n.setup.Listeners {
-		ownHost, ownPort, _ := net.SplitHostPort(addr) // A closed listener has no port.
-		areDistinct := isOneAddress(host) && isOneAddress(ownHost) && host != ownHost
-		if ownPort == port && !areDistinct {
-			return true
-		}
-	}
-	return false
-}
-
-func isOneAddress(host string) bool {
-	ip := net.ParseIP(host)
-	return ip != nil && !ip.IsUnspecified()
 }

@@ -46,6 +46,8 @@ func (g *chatGroup) plan(s *session) error {
 	dailyAt := cmp.Or(strings.TrimSpace(textfile.Fold(g.dailyAt)), old.DailyAt)
 	if dailyAt == "none" {
 		dailyAt = ""
+	} else if hasShortHour := strings.Index(dailyAt, ":") == 1; hasShortHour {
+		dailyAt = "0" + dailyAt
 	}
 	if _, err := configs.ParseTimeOfDay(dailyAt); err != nil {
 		return s.fail("notify.bad_time")
@@ -109,6 +111,6 @@ func (*chatGroup) advise(s *session, isActive bool) {
 	if isActive {
 		fmt.Fprintln(s.Cmd.OutOrStdout(), cli.Translate(s.Cmd, "notify.tested"))
 	} else {
-		s.say("notify.test_later", s.command("notify test"))
+		s.say("notify.test_later", s.adminCommand("notify test"))
 	}
 }

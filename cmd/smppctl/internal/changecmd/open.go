@@ -73,7 +73,7 @@ func (p *portOpening) becomesHTTPS(s *session) bool {
 		return false
 	}
 	isServed := s.node != nil && s.node.setup.Listeners[p.opened.Key] != ""
-	return p.opened.WasPlain || isServed && p.opened.NewCertificate && s.node.setup.ConfigHash != nodefiles.ConfigHash(*s.change.Old)
+	return p.opened.WasPlain || isServed && p.opened.NewCertificate && !s.node.hasSettings(s.change.Old)
 }
 
 // verify has nothing to add, because a node that cannot open a configured port does not start.
@@ -97,7 +97,7 @@ func (p *portOpening) advise(s *session, _ bool) {
 		s.say("open.trust."+p.request.Port, cli.ShellWord(p.opened.CertFile))
 	}
 	if p.request.Port == setup.PortConsole {
-		s.say("open.login", s.command("user add admin --role admin"))
+		s.say("open.login", s.adminCommand("user add admin --role admin"))
 	}
 }
 

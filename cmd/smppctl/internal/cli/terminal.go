@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 	"golang.org/x/term"
 
+	"smppbridge/cmd/internal/runas"
 	"smppbridge/cmd/internal/terminal"
 	"smppbridge/cmd/internal/wording"
 )
@@ -131,6 +132,14 @@ func ShellWord(s string) string {
 		return s
 	}
 	return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'"
+}
+
+// NodeCommand returns the command line of smppctl for the node with this configuration file.
+func NodeCommand(words, config string) string {
+	if runas.IsServiceConfig(config) {
+		return "sudo smppctl " + words
+	}
+	return "smppctl " + words + " --config " + ShellWord(config)
 }
 
 // CloudAccountHeading returns the heading of a column of cloud accounts.

@@ -30,6 +30,7 @@ import (
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/unit"
 	"smppbridge/cmd/internal/wording"
+	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/configs"
 )
 
@@ -150,7 +151,7 @@ func Run(ctx context.Context, o Options) []Finding {
 		d.add(Warn, "clock", d.sprintf("NTP has not synchronised the clock"), d.sprintf(clockAdvice))
 	}
 	if d.cfg.Notify.URLFile == "" {
-		d.add(Warn, "notify", d.text("doctor.nobody_told"), d.text("doctor.nobody_told.advice"))
+		d.add(Warn, "notify", d.text("doctor.nobody_told"), d.text("doctor.nobody_told.advice", cli.NodeCommand("notify set --daily-at 09:00", d.File)))
 	}
 	d.checkBackup()
 	keys := d.checkSecrets()

@@ -17,6 +17,7 @@ import (
 	"smppbridge/bridge/upstream"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/wording"
+	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/configs"
 )
 
@@ -317,6 +318,9 @@ func (p *probe) reportQuery(action string, err error) {
 		return
 	case cure == "cure.wrong_id" || cure == "cure.wrong_secret":
 		advice = p.text(cure+".query", p.Credentials)
+		if p.Credentials == configs.DefaultCredential {
+			advice += "\n" + p.text("doctor.replace_key", cli.NodeCommand("accesskey replace AccessKey.csv", p.File))
+		}
 	case IsDenied(err):
 		advice = p.text("cure.denied.query", action)
 	case strings.HasPrefix(code, "Throttling"):

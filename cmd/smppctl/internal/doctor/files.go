@@ -16,6 +16,7 @@ import (
 	"smppbridge/bridge/upstream"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/nodefiles"
+	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/configs"
 	"smppbridge/configs/certs"
 	"smppbridge/configs/credfile"
@@ -141,7 +142,12 @@ func (d *doctor) checkCertificates() {
 
 func (d *doctor) reportCertificates(key string, set certificateSet, err error) {
 	if err != nil {
-		d.failFile("certificates", d.words().Translate(err), d.sprintf("Set %s to PEM files with a valid certificate and its private key.", key))
+		advice := d.sprintf("Set %s to PEM files with a valid certificate and its private key.", key)
+		port := map[string]string{"api.tls": "api", "http.tls": "console"}[key]
+		if port != "" && errors.Is(err, fs.ErrNotExist) {
+			advice = d.text("doctor.make_certificate", cli.NodeCommand("config open "+port, d.File))
+		}
+		d.failFile("certificates", d.words().Translate(err), advice)
 		return
 	}
 	for _, damage := range d.words().ExplainEach(set.Damage()) {

@@ -141,9 +141,12 @@ func (e explanation) unknownCommand() {
 	e.say("command")
 	if similar := similarCommands(e.cmd, e.args); len(similar) > 0 {
 		e.suggest(similar)
-		return
+	} else {
+		e.list("commands", subcommandNames(e.cmd))
 	}
-	e.list("commands", subcommandNames(e.cmd))
+	if e.cmd.CommandPath() == "smppctl key" {
+		e.say("other_key")
+	}
 }
 
 func (e explanation) unknownFlag(err *pflag.NotExistError) {

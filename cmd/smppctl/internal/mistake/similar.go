@@ -30,13 +30,14 @@ var commandSynonyms = map[string]string{
 	"list":      "ls show get view info export status",
 	"new":       "add create generate rotate",
 	"off":       "delete del remove rm revoke disable",
+	"open":      "enable listen expose",
 	"optout":    "unsubscribe",
 	"password":  "passwd pwd reset",
 	"pause":     "stop disable suspend",
 	"problems":  "alerts errors warnings",
 	"pull":      "sync fetch",
 	"remove":    "delete del rm unblock",
-	"replace":   "change rename update",
+	"replace":   "change rename update rotate",
 	"resend":    "retry",
 	"resume":    "start unpause enable continue",
 	"rollback":  "undo revert restore",
@@ -53,6 +54,10 @@ var elsewhere = map[string][]string{
 	"pause template":  {"template pause", "template disable"},
 	"resume template": {"template resume", "template enable"},
 	"template list":   {"signature list", "signature ls", "signature show"},
+
+	"accesskey replace": {"key replace", "key update", "key change", "key set", "accesskey set", "accesskey new", "smppctl ak", "smppctl credentials"},
+	"config open":       {"config set", "config edit", "smppctl api", "smppctl console", "smppctl port"},
+	"notify set":        {"notify add", "notify connect", "smppctl robot", "smppctl bot"},
 }
 
 // flagSynonyms lists the words that people try instead of a flag's name.

@@ -13,6 +13,9 @@ import (
 // NewKey returns the command "smppctl key".
 func NewKey() *cobra.Command {
 	cmd := &cobra.Command{Use: "key", Short: "Manage an account's keys for webhooks and the HTTP API, and its CMPP secret"}
+	cmd.Long = cmd.Short + `
+
+For Alibaba Cloud's AccessKey, use "smppctl accesskey replace".`
 	cmd.AddCommand(withKeyRequest(adminapi.CreateAccountKey, &cobra.Command{
 		Use:   "new SYSTEM_ID",
 		Short: "Create a key and print it once",

@@ -36,7 +36,7 @@ func sendCMPP(cmd *cobra.Command, f sendFlags, secret string) error {
 	defer cancel()
 	conn, err := new(net.Dialer).DialContext(ctx, "tcp", f.addr)
 	if err != nil {
-		return fmt.Errorf("%w; check that the node is running and that --addr is its cmpp.listen", err)
+		return fmt.Errorf("%w; check that the node is running and that --addr is its cmpp.listen, which `smppctl config open cmpp` sets", err)
 	}
 	defer conn.Close()
 	defer context.AfterFunc(ctx, func() { conn.Close() })()

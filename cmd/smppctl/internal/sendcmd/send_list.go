@@ -20,7 +20,9 @@ With --list, the command sends --template or --text to each line of a CSV or .xl
 HTTP API. Columns fill the variables; --text refers to them as ${HEADER}. The command shows three
 examples and the cost, and asks before it sends. Run the same command to continue after an
 interruption: no number gets a second message until you specify a new --round. Failed lines go to
-NAME.failed.csv. The exit code is 0 if the node has accepted all lines.`
+NAME.failed.csv. The exit code is 0 if the node has accepted all lines.
+
+If --api begins with https://, the command also trusts the certificates in --ca-file.`
 
 type listFlags struct {
 	sendlist.Options

@@ -193,7 +193,7 @@ func (c *Change) Check() error {
 }
 
 // ErrChanged means that another program has changed a file since the Change read it, or is changing one.
-var ErrChanged = errors.New("another program is changing the node's files; run this command again")
+var ErrChanged = textfile.Errorf("another program is changing the node's files; run this command again")
 
 // Lock keeps other changes out of the folder until the caller calls unlock. It fails if a file has
 // changed while the operator was asked.

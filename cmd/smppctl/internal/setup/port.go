@@ -132,13 +132,13 @@ func (l listener) address(typed string) (string, error) {
 func (l listener) checkFlags(r PortRequest, usesTLS bool) error {
 	switch {
 	case slices.ContainsFunc(r.Names, func(name string) bool { return !configs.IsHost(name) }):
-		return errors.New("--name must be a host name or an IP address, such as sms.example.com, without a port")
+		return textfile.Errorf("--name must be a host name or an IP address, such as sms.example.com, without a port")
 	case r.Insecure && l.tls.Used():
 		return textfile.Errorf("--insecure contradicts %s, which this command never changes", l.section+".tls")
 	case r.Insecure && l.proxied && !l.insecure:
 		return textfile.Errorf("--insecure contradicts %s, which this command never changes", l.section+".proxy")
 	case len(r.Names) > 0 && !usesTLS && r.Port != PortConsole:
-		return errors.New("--name is for a certificate, but this port stays without TLS")
+		return textfile.Errorf("--name is for a certificate, but this port stays without TLS")
 	}
 	return nil
 }

@@ -401,7 +401,7 @@ func (s *firstSetup) sayNextSteps(folder *setup.Folder, password string) {
 	}
 	s.sayLaterSteps(folder)
 	if folder.Node.Notify.URLFile == "" {
-		s.say("nobody_told")
+		s.say("nobody_told", cli.NodeCommand("notify set", folder.Path(setup.ConfigFile)))
 	}
 	s.say("backup", backupCommand(folder))
 	s.say(cli.TerminalOrPipe(s.Cmd.OutOrStdout(), "move.console", "move"))

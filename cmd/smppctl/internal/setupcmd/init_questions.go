@@ -139,7 +139,7 @@ func (s *firstSetup) sayLaterSteps(folder *setup.Folder) {
 		s.say("ssh", fmt.Sprintf("ssh -L %s:%s %s", port, node.HTTP.Listen, sshTarget()))
 	}
 	if node.API.Listen != "" {
-		s.say("api", node.API.Listen, folder.Path(setup.ConfigFile))
+		s.say("api", node.API.Listen, cli.NodeCommand("config open api", folder.Path(setup.ConfigFile)))
 	}
 	if node.CMPP.Listen != "" {
 		s.say("cmpp", nodefiles.ReachableAddr(node.CMPP.Listen))

@@ -113,7 +113,7 @@ func TestFormsUndoNothing(t *testing.T) {
 		settings := Decoded[adminapi.AccountSettings](s, "/v1/accounts/otp/settings").Settings
 		Want(t, "addresses and rate", settings["bind.from"]+" "+settings["rate"], "10.0.0.1, 10.0.0.2 6")
 
-		c.Browse(200, "/accounts/new/form", "account", "901234", "protocol", "cmpp").Shows("cmpp:\n  listen: &#34;127.0.0.1:7890&#34;")
+		c.Browse(200, "/accounts/new/form", "account", "901234", "protocol", "cmpp").Shows("sudo smppctl config open cmpp")
 		form = c.Browse(200, "/accounts/901234/password")
 		form.Submit(200, "Change the secret").Shows(`class="secret"`)
 		form.Submit(409, "Change the secret").Shows(`!class="secret"`)

@@ -34,7 +34,7 @@ func (c *conversion) allowDialects(a *account, dialects ...dialect) {
 		}
 		a.Dialects = append(a.Dialects, d.Name)
 	}
-	c.note(Action, a.source.at, "%s: its HTTP clients need the address in api.listen; the bridge does not call their dlr-url", a.source.label())
+	c.note(Action, a.source.at, "%s: its HTTP clients need the address in api.listen, which `smppctl config open api` sets; the bridge does not call their dlr-url", a.source.label())
 }
 
 // encode returns the YAML document. It fails if the policy is invalid.

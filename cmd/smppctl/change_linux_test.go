@@ -1,0 +1,299 @@
+package main
+
+import (
+	"fmt"
+	"io"
+	"maps"
+	"net"
+	"net/http"
+	"os"
+	"strings"
+	"syscall"
+	"testing"
+
+	"smppbridge/cmd/internal/daemontest"
+	"smppbridge/cmd/smppctl/internal/cli"
+)
+
+const (
+	replaceKey = "accesskey replace - --yes"
+	newKey     = "\ufeffAccessKey ID,AccessKey Secret\r\nnew-key,new-secret\r\n"
+)
+
+func TestAccessKeyIsCheckedBeforeItIsReplaced(t *testing.T) {
+	s := newSite(t)
+	s.startService(true)
+	s.write("policy.yaml", strings.Replace(s.files()["policy.yaml"], "SMS_48", "SMS_99", 1)) // not the active policy
+	s.want("new-key\nnew-secre\n", replaceKey+" --force", failure("secret is wrong"))
+	s.want("no-key\nnew-secret\n", replaceKey+" --force", failure("does not know this AccessKey ID"))
+	s.want("twin-key\ntwin-secret\n", replaceKey, failure("another cloud account", "SMS_480010002", "Queue reports", "--force"))
+	s.want("twin-key\ntwin-secret\n", replaceKey+" --lang zh", failure("另一个云账号"))
+	s.want("twin-key\ntwin-secret\n", replaceKey+" --force --dry-run", outcome{says: []string{"--force accepts it", "dry run"}})
+	for _, action := range []string{"QuerySmsTemplateList", "QuerySendDetails", "QueryTokenForMnsQueue"} {
+		s.with(func() { s.answer = answering(action, http.StatusForbidden, `{"Code":"NoPermission"}`) })
+		s.want(newKey, replaceKey, failure("in the RAM console", "--force"))
+		s.want(newKey, replaceKey+" --force --dry-run", outcome{says: []string{"--force accepts it"}})
+	}
+	s.with(func() { s.answer = nil })
+	s.wantSending("old-key")
+
+	s.want(newKey, replaceKey, outcome{changes: "access_key", restarts: 1, says: []string{"accepts the new", "doctor --send", "smppctl backup"}})
+	s.wantSending("new-key")
+	s.want(newKey, replaceKey, outcome{says: []string{"already have"}})
+}
+
+// The operator has already copied the corrected file, so only systemd's copy shows the difference.
+func TestACorrectedSecretRestartsTheService(t *testing.T) {
+	s := newSite(t)
+	s.write("access_key", "new-key\nnew-secre\n")
+	s.startService(true)
+	s.write("access_key", newKey)
+	s.want(newKey, replaceKey, outcome{restarts: 1})
+	s.wantSending("new-key")
+}
+
+func TestANodeThatReadsItsOwnFilesIsRestartedOnlyForSettings(t *testing.T) {
+	s := newSite(t)
+	s.startService(false)
+	s.want(newKey, replaceKey, outcome{changes: "access_key", says: []string{"runs with these files"}})
+	robot, posts := s.serveRobot(0)
+	s.want(robot, "notify set --yes --daily-at 9：00", outcome{changes: "robot smppbridged.yaml", restarts: 1, says: []string{`daily_at: "09:00"`, "test post"}})
+	if query := <-posts; !strings.Contains(query, "sign=") {
+		t.Errorf("query = %s, want a signed post", query)
+	}
+	s.wantSending("new-key")
+
+	refusing, _ := s.serveRobot(310000)
+	s.want(refusing, "notify set --yes", failure("310000", "was not restarted"))
+	other, posts := s.serveRobot(0)
+	s.want(other, "notify set --yes", outcome{changes: "robot"})
+	if len(posts) != 1 {
+		t.Errorf("the new robot has got %d tests, want 1", len(posts))
+	}
+
+	// An edit, or an interrupted run, has left the node behind its files.
+	s.write("smppbridged.yaml", strings.Replace(s.files()["smppbridged.yaml"], "09:00", "10:00", 1))
+	s.want("", "notify set --yes --daily-at 10:00", outcome{restarts: 1, says: []string{"also applies"}})
+	s.write("smppbridged.yaml", strings.Replace(s.files()["smppbridged.yaml"], "cluster: {", "# A backup:\ncluster: {bootstrap: false, ", 1))
+	s.want(other, "notify set --yes", outcome{})
+}
+
+func TestARobotThatIsACredentialNeedsARestart(t *testing.T) {
+	s := newSite(t)
+	first, _ := s.serveRobot(0)
+	s.write("bot", first)
+	s.configure("notify: {url_file: $CREDENTIALS_DIRECTORY/bot}\n")
+	s.startService(true)
+	cli.Must(s.command("drain --force --http data/admin.sock").Run())
+	second, posts := s.serveRobot(0)
+	s.want(second, "notify set --yes", outcome{changes: "bot", restarts: 1, says: []string{"ends the drain"}})
+	if len(posts) != 1 {
+		t.Errorf("the new robot has got %d tests, want 1", len(posts))
+	}
+}
+
+func TestABrokenEditPreventsTheRestart(t *testing.T) {
+	s := newSite(t)
+	s.startService(true)
+	taken, err := net.Listen("tcp", "127.0.0.1:0")
+	cli.Must(err)
+	defer taken.Close()
+	config := s.files()["smppbridged.yaml"]
+	for edit, want := range map[string]string{
+		"log: {levle: info}":                              "levle",
+		"policy: {file: missing.yaml}":                    "missing.yaml",
+		"notify: {url_file: policy.yaml}":                 "notify.url_file",
+		"notify: {url_file: $CREDENTIALS_DIRECTORY/gone}": "gone",
+		fmt.Sprintf("cmpp: {listen: %q}", taken.Addr()):   "another program",
+		"cmpp: {listen: '127.0.0.1:799'}":                 "above 1023",
+	} {
+		s.write("smppbridged.yaml", config+edit+"\n")
+		s.want(newKey, replaceKey, failure(want))
+	}
+	s.write("smppbridged.yaml", strings.Replace(config, "node_id: n1", "node_id: n2", 1))
+	s.want(newKey, replaceKey, failure("node_id differs"))
+	s.write("smppbridged.yaml", config)
+	s.write("access_key", "old-key\nwrong\n")
+	s.want("", "config open cmpp --yes "+daemontest.FreeAddr(t), failure("unchecked key"))
+	s.wantSending("old-key")
+}
+
+func TestAFailedStartIsRolledBack(t *testing.T) {
+	s := newSite(t)
+	s.startService(true)
+	addr := daemontest.FreeAddr(t)
+	s.with(func() {
+		s.beforeRestart = func(int) { // Another program takes the port after the check.
+			if l, err := net.Listen("tcp", addr); err == nil {
+				t.Cleanup(func() { l.Close() })
+			}
+		}
+	})
+	s.want("", "config open cmpp --yes "+addr, outcome{fails: true, restarts: 2, says: []string{"address already in use", "runs with them again"}})
+	s.wantSending("old-key")
+
+	// The old files fail too.
+	s.with(func() { s.beforeRestart = func(int) { s.write("access_key", "") } })
+	s.want("", "config open cmpp --yes "+daemontest.FreeAddr(t), outcome{fails: true, changes: "access_key", restarts: 2, says: []string{"may not be sending"}})
+}
+
+func TestTheRollbackOutlastsSignalsAndALostTerminal(t *testing.T) {
+	s := newSite(t)
+	s.startService(true)
+	before := s.files()
+	refusing, _ := s.serveRobot(310000)
+	cmd := s.command("notify set --yes --config smppbridged.yaml")
+	var complaint strings.Builder
+	cmd.Stdin = strings.NewReader(refusing)
+	cmd.Stderr = &complaint
+	screen, err := cmd.StdoutPipe()
+	cli.Must(err)
+	s.with(func() {
+		s.beforeRestart = func(int) {
+			screen.Close()
+			for _, signal := range []syscall.Signal{syscall.SIGINT, syscall.SIGHUP, syscall.SIGTERM, syscall.SIGINT} {
+				_ = syscall.Kill(-cmd.Process.Pid, signal)
+			}
+		}
+		cli.Must(cmd.Start())
+	})
+	if err := cmd.Wait(); cmd.ProcessState.ExitCode() != 1 || !maps.Equal(s.files(), before) {
+		t.Errorf("error = %v, files = %v; want the exit code 1 and the old files", err, s.files())
+	}
+	wantParts(t, complaint.String(), "310000", "runs with them again")
+	s.wantSending("old-key")
+}
+
+func TestOpenedPortsWork(t *testing.T) {
+	s := newSite(t)
+	s.startService(true)
+	api := daemontest.FreeAddr(t)
+	s.want("", "config open api --yes "+api, outcome{changes: "smppbridged.yaml", restarts: 1, says: []string{"http://" + api}})
+	const open = "config open api --yes --name sms.example.com"
+	s.want("", open, outcome{changes: "api.crt api.key smppbridged.yaml", restarts: 1, says: []string{"only HTTPS", "https://sms.example.com:"}})
+	if out := s.want("", open, outcome{}); strings.Contains(out, "only HTTPS") {
+		t.Errorf("the second run warns again:\n%s", out)
+	}
+	s.want("", "config open console --yes", outcome{changes: "console.crt console_key smppbridged.yaml", restarts: 1,
+		says: []string{"Prometheus, /readyz checks, and smppctl", "smppctl user add"}})
+
+	out, _ := s.command("status --ca-file console.crt --http https://" + s.admin).CombinedOutput()
+	wantParts(t, string(out), "401")
+	s.write("list.csv", "13800138000\n")
+	list := s.command("send --list list.csv --account shop --template SMS_480010002 --yes --http data/admin.sock --ca-file api.crt --api https://" + api)
+	list.Env = append(list.Env, "SMPP_PASSWORD=secret")
+	if out, err := list.CombinedOutput(); err != nil {
+		t.Errorf("send --list: %v\n%s", err, out)
+	}
+}
+
+func TestANodeOutsideSystemdIsNotRestarted(t *testing.T) {
+	s := newSite(t)
+	s.startService(false)
+	daemontest.WriteFile(t, s.systemd+"/state", "ActiveState=active\nMainPID=1\n") // The service runs another node.
+	robot, posts := s.serveRobot(0)
+	s.want(robot, "notify set --yes", outcome{changes: "robot smppbridged.yaml", says: []string{"Restart its container", "notify test --http " + s.path("data/admin.sock")}})
+	if len(posts) > 0 {
+		t.Error("smppctl has posted the test itself")
+	}
+}
+
+func TestAStoppedNodeGetsItsFiles(t *testing.T) {
+	s := newSite(t)
+	s.want(newKey, "accesskey replace -", failure("add --yes"))
+	s.want("new-key\n", replaceKey, failure("cannot read an AccessKey"))
+	s.want("", "accesskey replace new-secret --yes", failure("cannot read an AccessKey"))
+	s.want("token123", "notify set --yes", failure("webhook URL"))
+	s.want("", "notify set --yes --daily-at 09:00", failure("webhook URL"))
+	s.want("", "notify set --yes --daily-at 25:00", failure("00:00 to 23:59"))
+	s.want("", "config open smpp --yes", failure("api, cmpp or console"))
+	s.want("", "config open api --yes 203.0.113.1", failure("an address of this machine"))
+	s.want("", "config open api --yes --lang zh http://host/", failure("必须是端口"))
+	taken, err := net.Listen("tcp", "127.0.0.1:0")
+	cli.Must(err)
+	defer taken.Close()
+	s.want("", "config open api --yes "+taken.Addr().String(), failure("another program"))
+	s.want("", "config open console --dry-run", outcome{says: []string{"login: required", "dry run"}})
+
+	robot, _ := s.serveRobot(0)
+	s.want(robot, "notify set --yes --daily-at 09:00", outcome{changes: "robot smppbridged.yaml", says: []string{"smppbridged run --config"}})
+	s.want("", "notify set --yes --daily-at none", outcome{changes: "smppbridged.yaml"})
+	if config := s.files()["smppbridged.yaml"]; strings.Contains(config, "daily_at") || !strings.HasPrefix(config, "# The operator's comment.") {
+		t.Errorf("configuration = %s, want its comment and no daily_at", config)
+	}
+
+	// The node would refuse the file, and its mode must stay.
+	cli.Must(os.Chmod(s.path("robot"), 0o644))
+	other, _ := s.serveRobot(0)
+	s.want(other, "notify set --yes", failure("chmod 0600", "old files are restored"))
+}
+
+func TestForceNeverAcceptsAWrongSecret(t *testing.T) {
+	s := newSite(t)
+	s.want(newKey, replaceKey, failure("Route main", "--force")) // The caller's proxy does not answer.
+	s.want(newKey, replaceKey+" --force", outcome{changes: "access_key"})
+
+	s.callerEnv = s.network
+	s.configure("policy: {file: ''}\n")
+	s.write("smppbridged.yaml", strings.Replace(s.files()["smppbridged.yaml"], "cluster: {", "cluster: {insecure: true, ", 1))
+	s.want("old-key\nold-secret\n", replaceKey, failure("policy is unknown"))
+	s.want("old-key\nold-secre\n", replaceKey+" --force", failure("secret is wrong"))
+	s.want("old-key\nold-secret\n", replaceKey+" --force", outcome{changes: "access_key", says: []string{"other members"}})
+
+	s.write("smppbridged.yaml", "data_dir: "+s.path("data")+"\ncredentials: {default: {source: env}}\n")
+	s.want(newKey, replaceKey+" --force", failure(`the source "env"`))
+}
+
+func TestATerminalIsAsked(t *testing.T) {
+	s := newSite(t)
+	for _, c := range []struct{ answer, want string }{{"", "nothing has changed"}, {"y", "One step remains"}} {
+		screen, terminal := daemontest.OpenTerminal(t)
+		cmd := s.command("notify set --config smppbridged.yaml")
+		cmd.Stdin, cmd.Stdout, cmd.Stderr = terminal, terminal, terminal
+		fmt.Fprintf(screen, "https://robot.test/robot/send?access_token=a\nSEC1\n%s\n", c.answer)
+		cli.Must(cmd.Start())
+		terminal.Close()
+		out, _ := io.ReadAll(screen) // Linux returns EIO after the program exits.
+		screen.Close()
+		err := cmd.Wait()
+		wantParts(t, string(out), "webhook URL (not shown)", "Continue? [y/N]", c.want)
+		isWritten := s.files()["robot"] == "https://robot.test/robot/send?access_token=a\nSEC1\n"
+		if agreed := c.answer == "y"; isWritten != agreed || (err == nil) != agreed {
+			t.Errorf("answer %q: written = %t, error = %v", c.answer, isWritten, err)
+		}
+	}
+}
+
+func TestAClustersOtherMembersAreNamed(t *testing.T) {
+	s := newSite(t)
+	cli.Must(os.Mkdir(s.path("data"), 0o700))
+	socket, err := net.Listen("unix", s.path("data/admin.sock"))
+	cli.Must(err)
+	node := &http.Server{Handler: http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		_, _ = io.WriteString(w, `{"node":"n1","addr":"10.0.0.1:7775","members":[{"node":"n1","addr":"10.0.0.1:7775"},{"node":"n2","addr":"10.0.0.2:7775"}]}`)
+	})}
+	go func() { _ = node.Serve(socket) }()
+	defer node.Close()
+	// This node is of an older release, which does not tell its settings.
+	s.want("", "config open console --yes", failure("cluster.advertise differs"))
+	s.write("smppbridged.yaml", strings.Replace(s.files()["smppbridged.yaml"], "cluster: {", "cluster: {insecure: true, advertise: '10.0.0.1:7775', ", 1))
+	s.want("", "config open console --yes --insecure", outcome{changes: "smppbridged.yaml", says: []string{"one at a time: n2 (10.0.0.2:7775)\n", "One step remains", "unencrypted"}})
+}
+
+func TestAdviceNamesTheCommands(t *testing.T) {
+	s := newSite(t)
+	s.callerEnv = s.network
+	s.write("access_key", "old-key\nwrong\n")
+	s.configure("api: {listen: '" + daemontest.FreeAddr(t) + "', tls: {cert_file: api.crt, key_file: api.key}}\n")
+	s.write("policy.yaml", strings.ReplaceAll(s.files()["policy.yaml"], "queues:", "#"))
+	out, _ := s.command("doctor --timeout 1m smppbridged.yaml").CombinedOutput()
+	wantParts(t, string(out), "smppctl accesskey replace", "smppctl notify set", "smppctl config open api --config smppbridged.yaml")
+	s.want("", "config open api --yes", outcome{changes: "api.crt api.key smppbridged.yaml"})
+
+	n := &devNode{t: t, showsErrors: true, command: s.command}
+	for _, guess := range []string{"key rotate", "key replace", "key --help"} {
+		if out, _ := n.tryOnTerminal(guess); !strings.Contains(out, "AccessKey") || !strings.Contains(out, "smppctl accesskey replace") {
+			t.Errorf("%s = %q, want the command for the AccessKey", guess, out)
+		}
+	}
+}
