@@ -204,6 +204,7 @@ func TestAStoppedNodeGetsItsFiles(t *testing.T) {
 	s.want("new-key\n", replaceKey, failure("cannot read an AccessKey"))
 	s.want("", "accesskey replace new-secret --yes", failure("cannot read an AccessKey"))
 	s.want("token123", "notify set --yes", failure("webhook URL"))
+	s.want("token123", "notify set --yes --lang zh", failure("第一行"))
 	s.want("", "notify set --yes --daily-at 09:00", failure("webhook URL"))
 	s.want("", "notify set --yes --daily-at 25:00", failure("00:00 to 23:59"))
 	s.want("", "config open smpp --yes", failure("api, cmpp or console"))

@@ -67,7 +67,7 @@ func withSharedSteps(cmd *cobra.Command, t task) *cobra.Command {
 func (s *session) text(key string, args ...any) string {
 	for i, arg := range args {
 		if err, ok := arg.(error); ok {
-			args[i] = cli.WordsOf(s.Cmd).Translate(err)
+			args[i] = cli.WordsOf(s.Cmd).ForTerminal().Translate(err)
 		}
 	}
 	return cli.Translate(s.Cmd, "change."+key, args...)
