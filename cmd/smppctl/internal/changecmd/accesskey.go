@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"slices"
 	"strings"
 	"time"
@@ -29,9 +28,6 @@ the new key, and refuses a cloud account that has none of the policy's templates
 
 // queriesWithin limits the queries for one route or queue.
 const queriesWithin = time.Minute
-
-// networkVariables decide how a process reaches the API.
-var networkVariables = []string{"HTTPS_PROXY", "https_proxy", "HTTP_PROXY", "http_proxy", "NO_PROXY", "no_proxy", "SSL_CERT_FILE", "SSL_CERT_DIR"}
 
 // A keyReplacement is the task of "smppctl accesskey replace".
 type keyReplacement struct {
@@ -89,8 +85,8 @@ func (k *keyReplacement) plan(s *session) error {
 
 // check queries all routes and queues that use the key. It returns an error if the key cannot send.
 func (k *keyReplacement) check(s *session) error {
-	if err := useNetworkOf(s.node); err != nil {
-		return err
+	if s.node != nil {
+		s.node.process.UseNetwork()
 	}
 	policy, err := readPolicy(s)
 	if err != nil {
@@ -120,20 +116,6 @@ func (k *keyReplacement) check(s *session) error {
 		k.doubts = append(k.doubts, s.text("key.other_account", cli.FirstThreeIn(cli.WordsOf(s.Cmd), missing)))
 	}
 	return k.checkQueues(s, policy.Queues)
-}
-
-// useNetworkOf gives this process the node's proxy and CAs, which sudo does not pass on. It must precede
-// the first TLS connection, because Go loads the CAs only once.
-func useNetworkOf(n *node) error {
-	if n == nil || n.env == nil {
-		return nil
-	}
-	for _, name := range networkVariables {
-		if err := os.Setenv(name, n.env[name]); err != nil {
-			return err
-		}
-	}
-	return nil
 }
 
 // readPolicy returns the active policy, or the policy file of a stopped node.

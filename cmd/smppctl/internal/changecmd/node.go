@@ -6,11 +6,9 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"net"
 	"os"
 	"path/filepath"
 	"strconv"
-	"strings"
 	"syscall"
 	"time"
 
@@ -19,6 +17,7 @@ import (
 	"smppbridge/cmd/internal/runas"
 	"smppbridge/cmd/internal/unit"
 	"smppbridge/cmd/smppctl/internal/cli"
+	"smppbridge/cmd/smppctl/internal/nodeprocess"
 	"smppbridge/cmd/smppctl/internal/setup"
 	"smppbridge/configs"
 )
@@ -34,9 +33,8 @@ type node struct {
 	cluster   adminapi.Cluster // zero while the node starts
 
 	// refresh updates these fields.
-	pid   int               // 0 if it is unknown
-	env   map[string]string // of its process; nil if it is unknown
-	setup adminapi.Setup
+	process nodeprocess.Process
+	setup   adminapi.Setup
 }
 
 func socketOf(n *configs.Node) string { return filepath.Join(n.DataDir, adminapi.SocketName) }
@@ -56,7 +54,7 @@ func (s *session) findNode() error {
 	case err != nil: // If data_dir was edited, a restart would begin without the data.
 		return s.fail("no_answer", n.admin.Addr, err)
 	}
-	n.isService = n.pid != 0 && n.pid == unit.MainPID()
+	n.isService = n.process.PID != 0 && n.process.PID == unit.MainPID()
 	n.wasReady = n.ready(ctx) == nil
 	n.cluster, _ = adminapi.GetCluster.Call(ctx, n.admin, adminapi.Empty{}, nil) // A starting node knows no members.
 	s.node = n
@@ -74,29 +72,13 @@ func (s *session) usesSystemd() bool {
 
 // refresh finds the process behind the admin socket, and asks for its settings.
 func (n *node) refresh(ctx context.Context) error {
-	conn, err := new(net.Dialer).DialContext(ctx, "unix", n.admin.Addr)
+	process, err := nodeprocess.Find(ctx, n.admin.Addr)
 	if err != nil {
 		return err
 	}
-	n.pid = peerPID(conn.(*net.UnixConn))
-	_ = conn.Close()
-	n.env = environmentOf(n.pid)
+	n.process = process
 	n.setup, err = adminapi.GetSetup.Call(ctx, n.admin, adminapi.Empty{}, nil)
 	return err
-}
-
-// environmentOf returns the variables of a process, or nil if they cannot be read.
-func environmentOf(pid int) map[string]string {
-	content, err := os.ReadFile(fmt.Sprintf("/proc/%d/environ", pid))
-	if err != nil {
-		return nil
-	}
-	env := map[string]string{}
-	for entry := range strings.SplitSeq(string(content), "\x00") {
-		name, value, _ := strings.Cut(entry, "=")
-		env[name] = value
-	}
-	return env
 }
 
 // otherMembers returns the names and addresses of the cluster's other members.
@@ -141,12 +123,12 @@ func (n *node) differsFrom(c *setup.Change) bool {
 // credential returns systemd's copy of a file. It returns nil and no error if the node reads the
 // original. Only the whole content shows a corrected secret, which the hash of a key's ID misses.
 func (n *node) credential(name, original string) ([]byte, error) {
-	dir := n.env["CREDENTIALS_DIRECTORY"]
+	dir := n.process.Env["CREDENTIALS_DIRECTORY"]
 	if readsOriginal := dir == "" || unit.Resolve(filepath.Join(dir, name)) == unit.Resolve(original); readsOriginal {
 		return nil, nil
 	}
 	// Only the service's own mount namespace may show the folder.
-	return os.ReadFile(filepath.Join("/proc", strconv.Itoa(n.pid), "root", dir, name))
+	return os.ReadFile(filepath.Join("/proc", strconv.Itoa(n.process.PID), "root", dir, name))
 }
 
 // restart restarts the service, and waits until the node works as well as it did before.

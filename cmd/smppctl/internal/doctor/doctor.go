@@ -31,6 +31,7 @@ import (
 	"smppbridge/cmd/internal/unit"
 	"smppbridge/cmd/internal/wording"
 	"smppbridge/cmd/smppctl/internal/cli"
+	"smppbridge/cmd/smppctl/internal/nodeprocess"
 	"smppbridge/configs"
 )
 
@@ -129,6 +130,9 @@ func Run(ctx context.Context, o Options) []Finding {
 	d := &doctor{Options: o}
 	if !d.checkConfiguration() {
 		return d.findings
+	}
+	if process, err := nodeprocess.Find(ctx, d.adminClient().Socket); err == nil {
+		process.CompleteNetwork()
 	}
 	endpoints := append(d.checkPolicy(), o.Endpoints...)
 	d.checkServiceState()

@@ -1,6 +1,6 @@
 //go:build !linux
 
-package changecmd
+package nodeprocess
 
 import "net"
 

@@ -1,4 +1,4 @@
-package changecmd
+package nodeprocess
 
 import (
 	"net"
