@@ -68,6 +68,8 @@ func TestDailyUse(t *testing.T) {
 			}
 		}
 	}
+	// Stacked records would push the status and the busiest rows off the screen in each frame.
+	wantParts(t, n.onTerminal("top --frames 1"), "ACCOUNT ACCEPTED/S")
 	n.columns = 0
 	wantParts(t, n.onTerminal("routes"), "SINCE (UTC+8)")
 

@@ -129,7 +129,9 @@ func (v *topView) addRates(table *cli.Table, counts journal.Counts, now time.Tim
 		table.Rowf("%s\t%s\t%s\t%s\t%d\t%d\t%d", name, rate(s.Accepted-old.Accepted), rate(s.Delivered-old.Delivered),
 			rate(s.Failed-old.Failed), s.Accepted-s.Ended, s.Accepted, s.Failed)
 	}
-	table.Rowf("%s\tACCEPTED/S\tDELIVERED/S\tFAILED/S\tUNFINISHED\tTODAY\tFAILED", strings.ToUpper(v.words.Label("column.", v.by)))
+	// The names are no Header, because stacked records would push each frame's top off the screen.
+	names := v.words.Sprintf("%s\tACCEPTED/S\tDELIVERED/S\tFAILED/S\tUNFINISHED\tTODAY\tFAILED", strings.ToUpper(v.words.Label("column.", v.by)))
+	table.Rows = append(table.Rows, strings.Split(names, "\t"))
 	row(v.words.Sprintf("(total)"), counts.Total, v.last.Total)
 	for _, g := range counts.Groups[:min(len(counts.Groups), v.rows)] {
 		row(cmp.Or(g.Key[v.by], "-"), g.Sums, before[g.Key[v.by]])
