@@ -183,6 +183,7 @@ func (r *recoverer) print(p *cluster.RecoverReport) {
 	}
 	r.say("repeat      all changes made after %s, which is of %s (UTC+8):", since, chinaTime(p.Clock))
 	r.say("            requests to forget a number; opt-outs, also those by reply; cancellations and pauses;")
+	r.say("            changes of the blocklist;")
 	r.say("            changes of the policy, of users, passwords and tokens, and of the accounts' keys")
 }
 

@@ -157,7 +157,8 @@ func TestBackupAndRestore(t *testing.T) {
 		damaged := filepath.Join(t.TempDir(), "damaged")
 		daemontest.WriteFile(t, damaged, "cut short")
 		wantRecoverError(s, exitData, damaged, "--backup", damaged, "--replace", "--yes")
-		if out := mustRecover(s, "--backup", backup, "--replace"); !strings.Contains(out, "all changes made after the backup") {
+		out := mustRecover(s, "--backup", backup, "--replace")
+		if !strings.Contains(out, "all changes made after the backup") || !strings.Contains(out, "blocklist") {
 			t.Errorf("output = %s, want the changes to repeat", out)
 		}
 		names, err := filepath.Glob(filepath.Join(s.Opts.DataDir, "*"))

@@ -74,6 +74,7 @@
 'the backup': '备份'
 'repeat      all changes made after %s, which is of %s (UTC+8):': '需要重做    %s（北京时间 %s）之后的所有变更：'
 '            requests to forget a number; opt-outs, also those by reply; cancellations and pauses;': '            删除号码记录（forget）；退订（包括回复短信退订）；撤销和暂停；'
+'            changes of the blocklist;': '            屏蔽号码和解除屏蔽；'
 '            changes of the policy, of users, passwords and tokens, and of the accounts'' keys': '            对策略、用户、密码、令牌和账号密钥的修改'
 'journal     %s; days within journal.retention: %d': '短信记录    %s；journal.retention 之内共 %d 天'
 '            replaces %s, which does not belong to the backup''s cluster': '            将替换 %s，它不属于备份所在的集群'
