@@ -34,7 +34,7 @@ func TestDrainAndForgetSendTheirFlags(t *testing.T) {
 		"drain --grace 1m --force":        `POST /v1/drain {"grace_ms":60000,"force":true} is empty`,
 		"undrain":                         `POST /v1/undrain accepts connections`,
 		"forget - --yes":                  `{"phone":"13800138000"} hidden on all nodes`,
-		"forget - --yes --now":            `{"phone":"13800138000","now":true} erased stays`,
+		"forget - --yes --now":            `{"phone":"13800138000","now":true} erased stays blocklist`,
 		"forget - --json --now --dry-run": `{"phone":"13800138000","now":true,"dry_run":true} "messages":`,
 	} {
 		done := []string{`200 {"empty":true,"messages":4}`}

@@ -18,8 +18,9 @@
 'erase all records of this number permanently?': '是否永久删除该号码的全部记录？'
 'hidden on all nodes': '已在所有节点上隐藏'
 'erased on this node; other nodes follow within seconds, or when they return': '已在本节点删除；其他节点将在几秒内或恢复运行后删除'
-"The number stays in the state: in this request, in opt-outs, and in recent messages until \"retention\" ends.\nIt also stays in Raft's log, for cluster.log_age (24h by default), and in earlier backups.\nA node that cannot erase yet is listed by \"smppctl problems\".": |-
-  该号码仍留在状态数据中：本次请求、退订名单，以及 retention 到期前的近期短信。
+"The number stays in the state: in this request, in opt-outs, on the blocklist, and in recent messages until \"retention\" ends.\nIt also stays in Raft's log, for cluster.log_age (24h by default), and in earlier backups.\nA node that cannot erase yet is listed by \"smppctl problems\".": |-
+  该号码仍留在状态数据中：本次请求、退订名单、黑名单，
+  以及 retention 到期前的近期短信。
   Raft 日志（保留 cluster.log_age，默认 24h）和此前的备份中也仍有该号码。
   查看哪些节点暂时无法删除：
     smppctl problems

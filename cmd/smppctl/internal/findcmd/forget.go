@@ -10,7 +10,7 @@ import (
 	"smppbridge/store/journal/forget"
 )
 
-const forgottenStays = `The number stays in the state: in this request, in opt-outs, and in recent messages until "retention" ends.
+const forgottenStays = `The number stays in the state: in this request, in opt-outs, on the blocklist, and in recent messages until "retention" ends.
 It also stays in Raft's log, for cluster.log_age (24h by default), and in earlier backups.
 A node that cannot erase yet is listed by "smppctl problems".`
 
