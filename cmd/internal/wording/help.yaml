@@ -1165,11 +1165,11 @@
 
 # resend
 'Send failed messages again, as new messages without delivery receipts. Their account needs keep_texts.': '把失败的短信作为新短信重发，不产生回执。账号须事先启用 keep_texts。'
-'The command shows the count and the cost, and asks for confirmation. It skips one-time codes, cancelled messages, messages whose outcome is unknown, and numbers that are blocklisted or do not exist. It waits for the account''s limits. Each message is resent only once, so you can interrupt the command and run it again.': |-
+'The command shows the count and the cost, and asks for confirmation. It skips one-time codes, cancelled messages, messages whose outcome is unknown, and numbers that do not exist or that the provider or carrier has blocked. It waits for the account''s limits. Each message is resent only once, so you can interrupt the command and run it again.': |-
   先显示条数和费用，确认后才发送。验证码、已撤销或结果未知的短信，
-  以及黑名单号码和空号都会跳过。达到账号限额时会等待。
+  以及空号和被服务商、运营商屏蔽的号码都会跳过。达到账号限额时会等待。
   每条短信只重发一次，所以中断后可以再次运行。
-'also resend to numbers that are blocklisted or do not exist': '黑名单号码和空号也重发'
+'also resend to numbers that do not exist or that the provider or carrier has blocked': '空号和被服务商、运营商屏蔽的号码也重发'
 'also select messages that an earlier resend created and that failed too': '包括重发后再次失败的短信'
 'only count': '只统计，不执行'
 'print the result as JSON; needs --yes or --dry-run': '以 JSON 输出结果；须同时加 --yes 或 --dry-run'

@@ -67,10 +67,11 @@ func NewResend() *cobra.Command {
 	cmd := c.command("resend", "Send failed messages again", `Send failed messages again, as new messages without delivery receipts. Their account needs keep_texts.
 
 The command shows the count and the cost, and asks for confirmation. It skips one-time codes, cancelled
-messages, messages whose outcome is unknown, and numbers that are blocklisted or do not exist. It waits
-for the account's limits. Each message is resent only once, so you can interrupt the command and run it again.`)
+messages, messages whose outcome is unknown, and numbers that do not exist or that the provider or carrier
+has blocked. It waits for the account's limits. Each message is resent only once, so you can interrupt
+the command and run it again.`)
 	cmd.Flags().BoolVar(&c.copies, "copies", false, "also select messages that an earlier resend created and that failed too")
-	cmd.Flags().BoolVar(&c.badNumbers, "bad-numbers", false, "also resend to numbers that are blocklisted or do not exist")
+	cmd.Flags().BoolVar(&c.badNumbers, "bad-numbers", false, "also resend to numbers that do not exist or that the provider or carrier has blocked")
 	return cmd
 }
 
