@@ -74,6 +74,24 @@ func TestSecondWayOverThreeNodes(t *testing.T) {
 	})
 }
 
+func TestBlockStopsTheSecondSMS(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		centre, f := prepareSecondWay(t, func(*node.Options) {})
+		f.Start()
+		_, s := f.Leader()
+		s.Fault(aliyunsim.Fault{Kind: aliyunsim.FaultReportNone, Count: 2})
+		const other = "13700137000"
+		e := s.Bind("test", smpp.Transceiver)
+		id := e.MustSubmit(Phone, "hello")
+		e.MustSubmit(other, "hello")
+		s.Eventually("the first SMS is sent", func() bool { return s.State(id) == store.StateSent })
+		UserAt(t, s.HTTPAddr.String()).Expect(200, `POST /v1/blocklist {"add":["`+Phone+`"]}`)
+		time.Sleep(20 * time.Second)
+		Want(t, "second SMS to another number", centre.SMSCount(other), 1)
+		Want(t, "second SMS to the blocked number", centre.SMSCount(Phone), 0)
+	})
+}
+
 // The test submits two one-time codes, and the node queues a second SMS for each. The test
 // cancels one queued SMS and lets the other be delivered. The webhook and the message log must
 // report that delivery under the ID of the original message.
