@@ -1,6 +1,7 @@
 package certs
 
 import (
+	"cmp"
 	"encoding/pem"
 	"regexp"
 	"strings"
@@ -9,8 +10,9 @@ import (
 var (
 	// joinedLine matches an END line that lacks its line break, as when cat has joined two files.
 	joinedLine = regexp.MustCompile(`^(-----END [^-]+-----)[ \t]*([^\s-].*|-----BEGIN .*)$`)
-	// marker also matches a BEGIN or END line that is damaged or commented out.
-	marker      = regexp.MustCompile(`-- ?(BEGIN|END) `)
+	// marker also matches a BEGIN or END line that is damaged or commented out, but no heading
+	// such as "--- BEGIN server certificate ---".
+	marker      = regexp.MustCompile(`-----(BEGIN|END) |-- ?(BEGIN|END) CERTIFICATE ?-`)
 	commentLine = regexp.MustCompile(`^\s*(#|;|//|/?\*|<!--|-- |%|(?i:rem)\s)`)
 )
 
@@ -48,7 +50,7 @@ type blockScanner struct {
 func (s *blockScanner) read(line string) {
 	var kind string
 	if m := marker.FindStringSubmatch(line); m != nil {
-		kind = m[1]
+		kind = cmp.Or(m[1], m[2])
 	}
 	if kind == "BEGIN" {
 		s.finish()

@@ -18,15 +18,15 @@ import (
 // may need them. [watcher.Damage] reports them.
 func (f *watcher) pair(contents [][]byte) (tls.Certificate, error) {
 	certPEM, keyPEM := credfile.PEM(contents[certFile]), credfile.PEM(contents[keyFile])
-	certs, _ := readCertificates(f.files[certFile].path, certPEM)
 	pair, err := tls.X509KeyPair(certPEM, keyPEM)
 	if err != nil {
+		certs, _ := readCertificates(f.files[certFile].path, certPEM)
 		pair, err = findPair(certs, keyPEM, err)
 	}
 	if err != nil {
 		return pair, f.explainPair(contents, err)
 	}
-	pair.Certificate = append(chainOf(pair.Leaf, certs), foreignCertificates(pair.Certificate)...)
+	pair.Certificate = chainOf(pair.Leaf, certPEM)
 	return pair, nil
 }
 
@@ -75,25 +75,23 @@ func findPair(certs []*x509.Certificate, keyPEM []byte, otherwise error) (tls.Ce
 // isEndEntity reports whether all other certificates are issuers of cert, or unrelated CAs. Without
 // this condition, a wrong key could select a CA, or a former certificate that was left in the file.
 func isEndEntity(cert *x509.Certificate, certs []*x509.Certificate) bool {
-	issuers := distances(cert, certs)
+	issuers := issuersOf(cert, certs)
 	for _, other := range certs {
-		_, isIssuer := issuers[other]
 		isUnrelatedCA := other.IsCA && !cert.IsCA
-		if !other.Equal(cert) && !isIssuer && !isUnrelatedCA {
+		if !other.Equal(cert) && !issuers[other] && !isUnrelatedCA {
 			return false
 		}
 	}
 	return true
 }
 
-// distances returns the direct and indirect issuers of leaf among certs. The direct ones have the distance 1.
-func distances(leaf *x509.Certificate, certs []*x509.Certificate) map[*x509.Certificate]int {
-	found := map[*x509.Certificate]int{}
+// issuersOf returns the direct and indirect issuers of leaf among certs.
+func issuersOf(leaf *x509.Certificate, certs []*x509.Certificate) map[*x509.Certificate]bool {
+	found := map[*x509.Certificate]bool{}
 	for queue := []*x509.Certificate{leaf}; len(queue) > 0; queue = queue[1:] {
 		for _, cert := range certs {
-			isNew := found[cert] == 0 && !cert.Equal(leaf)
-			if isNew && bytes.Equal(cert.RawSubject, queue[0].RawIssuer) {
-				found[cert] = found[queue[0]] + 1
+			if !found[cert] && namesIssuer(queue[0], cert) {
+				found[cert] = true
 				queue = append(queue, cert)
 			}
 		}
@@ -101,33 +99,48 @@ func distances(leaf *x509.Certificate, certs []*x509.Certificate) map[*x509.Cert
 	return found
 }
 
-// chainOf returns the certificates in the order that TLS 1.2 demands: the leaf, its issuer, and so on.
-// Unrelated certificates come last.
-func chainOf(leaf *x509.Certificate, certs []*x509.Certificate) [][]byte {
-	issuers := distances(leaf, certs)
-	others := slices.DeleteFunc(slices.Clone(certs), leaf.Equal)
-	slices.SortStableFunc(others, func(a, b *x509.Certificate) int {
-		return cmp.Or(issuers[a], len(certs)+1) - cmp.Or(issuers[b], len(certs)+1)
-	})
+func namesIssuer(cert, issuer *x509.Certificate) bool {
+	return bytes.Equal(cert.RawIssuer, issuer.RawSubject)
+}
+
+// chainOf returns a file's certificates in the order that TLS 1.2 demands: the leaf, its issuer, and so
+// on. The others follow in the file's order, so a file that begins with such a path is sent as it is.
+func chainOf(leaf *x509.Certificate, content []byte) [][]byte {
+	others := slices.DeleteFunc(sendableCertificates(content), leaf.Equal)
 	chain := [][]byte{leaf.Raw}
+	for last := leaf; !namesIssuer(last, last); {
+		i := slices.IndexFunc(others, func(cert *x509.Certificate) bool { return namesIssuer(last, cert) })
+		if i < 0 {
+			break
+		}
+		last = others[i]
+		chain = append(chain, last.Raw)
+		others = slices.Delete(others, i, i+1)
+	}
 	for _, cert := range others {
 		chain = append(chain, cert.Raw)
 	}
 	return chain
 }
 
-// foreignCertificates returns the certificates that are complete, but that package x509 refuses, such as
-// one with a negative serial number. Clients may accept and need them.
-func foreignCertificates(ders [][]byte) (foreign [][]byte) {
-	for _, der := range ders {
-		var parts struct{ Content, Algorithm, Signature asn1.RawValue }
-		rest, err := asn1.Unmarshal(der, &parts)
-		isComplete := err == nil && len(rest) == 0
-		if _, err := x509.ParseCertificate(der); isComplete && err != nil {
-			foreign = append(foreign, der)
+// sendableCertificates includes the certificates that are complete, but that package x509 refuses, such as
+// one with a negative serial number. Clients may accept and need them. They have only the field Raw.
+func sendableCertificates(content []byte) (certs []*x509.Certificate) {
+	for _, b := range scanBlocks(content) {
+		if b.Block == nil || b.Type != "CERTIFICATE" {
+			continue
 		}
+		var parts struct{ Content, Algorithm, Signature asn1.RawValue }
+		if rest, err := asn1.Unmarshal(b.Bytes, &parts); err != nil || len(rest) > 0 {
+			continue
+		}
+		cert, err := x509.ParseCertificate(b.Bytes)
+		if err != nil {
+			cert = &x509.Certificate{Raw: b.Bytes}
+		}
+		certs = append(certs, cert)
 	}
-	return foreign
+	return certs
 }
 
 // explainPair returns the most helpful error for files that do not load.

@@ -113,6 +113,8 @@ func TestChainsAsPeopleHaveThem(t *testing.T) {
 		{"reversed", root + issuer + leaf, "leaf issuer root", 0},
 		{"reversed CAs", leaf + root + issuer, "leaf issuer root", 0},
 		{"an unrelated CA", other + issuer + leaf, "leaf issuer other", 0},
+		{"the CAs twice", leaf + issuer + root + issuer + root, "leaf issuer root issuer root", 0},
+		{"headings", "--- BEGIN server certificate ---\n" + leaf + "--- END server certificate ---\n" + issuer, "leaf issuer", 0},
 		{"joined", unended(leaf) + unended(issuer) + root, "leaf issuer root", 0},
 		{"joined and reversed, with CRLF", strings.ReplaceAll(unended(issuer)+leaf, "\n", "\r\n"), "leaf issuer", 0},
 		{"joined with a byte order mark", unended(leaf) + "\uFEFF" + issuer, "leaf issuer", 0},
@@ -129,7 +131,8 @@ func TestChainsAsPeopleHaveThem(t *testing.T) {
 		{"no BEGIN line", leaf + strings.TrimPrefix(issuer, lines[0]), "leaf", afterLeaf + len(lines) - 3},
 		{"a lost dash", leaf + issuer[1:], "leaf", afterLeaf},
 		{"indented", leaf + prefixed("  ", issuer), "leaf", afterLeaf},
-		{"acceptable to other programs", leaf + encode("CERTIFICATE", negativeSerial), "leaf ?", afterLeaf},
+		{"acceptable to other programs", leaf + encode("CERTIFICATE", negativeSerial) + root, "leaf ? root", afterLeaf},
+		{"acceptable to other programs, and reversed", encode("CERTIFICATE", negativeSerial) + leaf, "leaf ?", 1},
 	} {
 		for _, atRenewal := range []bool{false, true} {
 			files := writePair(t, c.cert, key)
