@@ -75,12 +75,13 @@ func (l *listener) Accept() (net.Conn, error) {
 	return tls.Server(c, l.opts.TLS), nil
 }
 
-// A conn examines the first bytes that it reads.
+// A conn examines the first bytes that it reads, and notes an unencrypted alert.
 type conn struct {
 	net.Conn
 	listener  *listener
 	examined  atomic.Bool
 	beginsTLS atomic.Bool
+	alert     atomic.Uint32 // the description of the client's unencrypted fatal alert, or 0
 }
 
 func (c *conn) Read(p []byte) (int, error) {
@@ -88,8 +89,15 @@ func (c *conn) Read(p []byte) (int, error) {
 	if n > 0 && !c.examined.Swap(true) {
 		c.examine(p[:n])
 	}
+	if n > 0 && bytes.HasSuffix(p[:n-1], []byte(fatalAlert)) {
+		c.alert.Store(uint32(p[n-1]))
+	}
 	return n, err
 }
+
+// fatalAlert is an unencrypted fatal alert without its last byte, the description. OpenSSL sends one when
+// it refuses a certificate in TLS 1.3. Package tls tries to decrypt it, and only reports "bad record MAC".
+const fatalAlert = "\x15\x03\x03\x00\x02\x02"
 
 // examine logs a client that has chosen the wrong kind of port.
 func (c *conn) examine(start []byte) {
@@ -121,6 +129,9 @@ func isHello(start []byte) bool {
 func (c *conn) HandshakeFailed(err error) {
 	if !c.beginsTLS.Load() { // The client has sent nothing, or examine has logged it.
 		return
+	}
+	if alert := c.alert.Load(); alert != 0 {
+		err = fmt.Errorf("remote error: %w", tls.AlertError(alert))
 	}
 	c.log(explain(err))
 	if failed, from := c.listener.opts.Failed, c.remote(); failed != nil && from.IsValid() {
