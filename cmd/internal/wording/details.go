@@ -93,6 +93,8 @@ func (l *Language) RefusalDetail(r refused.Record) string {
 	case refusal.OptedOut.Name, refusal.DeadNumber.Name, refusal.RepeatedNumber.Name, refusal.Budget.Name,
 		refusal.AccountPaused.Name, refusal.PrefixPaused.Name, refusal.AccountRemoved.Name, refusal.Withdrawn.Name:
 		return ""
+	case "tls_handshake": // 0.15.0 has stored another text, which guesses the cause.
+		return l.Text("detail.tls_handshake")
 	}
 	if r.Detail == "destination is not a mobile number" {
 		return ""

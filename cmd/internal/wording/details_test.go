@@ -29,6 +29,9 @@ func TestRefusalDetailsAreTranslated(t *testing.T) {
 			t.Errorf("words/details.yaml lacks %s", r)
 		}
 	}
+	if got := zh.RefusalDetail(refusedFor("tls_handshake", "the text of an earlier release")); got != zh.Text("detail.tls_handshake") {
+		t.Errorf("detail of a failed handshake = %q, want today's text in Chinese", got)
+	}
 	if got := en.RefusalDetail(refusedFor("opted_out", "the number has opted out")); got != "" {
 		t.Errorf("detail of an opt-out = %q, want none", got)
 	}
