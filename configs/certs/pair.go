@@ -42,7 +42,7 @@ func readCertificates(path string, content []byte) (certs []*x509.Certificate, d
 		}
 		cert, err := x509.ParseCertificate(b.Bytes)
 		if err != nil {
-			damage = append(damage, textfile.Errorf("%s, line %d: the PEM block is damaged or is no valid certificate (%s)", path, b.line, err.Error()))
+			damage = append(damage, textfile.Errorf("%s, line %d: the PEM block is damaged or is not a valid certificate (%s)", path, b.line, err.Error()))
 			continue
 		}
 		certs = append(certs, cert)

@@ -160,7 +160,7 @@ func (c *conn) log(err error) {
 	case logIt:
 		o.Log.Warn("TLS handshake failed", "listener", o.Setting, "remote", c.RemoteAddr().String(), "err", cause)
 	case logOverflow:
-		o.Log.Warn("too many TLS handshakes fail to log each in this minute", "listener", o.Setting)
+		o.Log.Warn("too many failed TLS handshakes, suppressing further ones for up to a minute", "listener", o.Setting)
 	}
 }
 
