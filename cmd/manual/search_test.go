@@ -137,6 +137,22 @@ func TestSymptomsFindTheirPages(t *testing.T) {
 	}
 }
 
+// The section must come before the restore from a backup, which would lose messages.
+func TestMoveToANewServerIsFoundFirst(t *testing.T) {
+	t.Parallel()
+	for language, queries := range map[string][]string{
+		"en": {"new server", "move server", "migrate server", "server migration", "replace server", "move to another machine"},
+		"zh": {"换服务器", "更换服务器", "迁移服务器", "服务器迁移", "新服务器", "服务器搬迁", "怎么迁移到另一台机器"},
+	} {
+		for _, query := range queries {
+			hits := search(query, language)
+			if len(hits) == 0 || hits[0].Anchor != "move-to-a-new-server" {
+				t.Errorf("search for %q: want the move first, got %+v", query, hits[:min(len(hits), 2)])
+			}
+		}
+	}
+}
+
 func TestUpgradeNotesComeLastUnlessAskedFor(t *testing.T) {
 	t.Parallel()
 	isNote := func(page string) bool {
