@@ -27,12 +27,34 @@ wait_for() {
 	done
 }
 
+# start_simulator [FLAG...] replaces the running simulator, if there is one.
+simulator=
+start_simulator() {
+	if [ -n "$simulator" ]; then kill $simulator && wait $simulator; fi
+	: >sim.log
+	./aliyunsim --no-url-check --push-timeout 20s "$@" \
+		--report-url "http://127.0.0.1:9776/callback/$(cat $etc/callback_secret)/smsreport" >>sim.log 2>&1 &
+	simulator=$!
+	wait_for grep -q listens sim.log
+}
+
 # send sends a code to a new phone number and waits for its receipt.
 phone=13800138000
 send() {
 	phone=$((phone + 1))
 	smppctl send --system-id bank-otp --to $phone --text '您的验证码是471153，5分钟内有效，请勿泄露。' | tee send.log
 	grep -q stat=DELIVRD send.log
+}
+
+sms_count() { curl -fs 127.0.0.1:18080/sim/ledger | { grep -o "\"phone\": *\"$phone\"" || true; } | wc -l; }
+sms_sent() { [ "$(sms_count)" -gt 0 ]; }
+
+# lines_below PAGE HEADING [N] prints the first or the Nth code block of a section of the installed manual.
+lines_below() {
+	awk -v heading="$2" -v block="${3:-1}" '
+		/^## / { inside = index($0, heading) }
+		inside && /^```/ { fences++; next }
+		fences == 2 * block - 1' "$manual/$1" | grep .
 }
 
 # under_binds ALLOWED COMMAND... runs a command that restarts the node, while clients keep binding.
@@ -85,9 +107,7 @@ smppctl send --system-id test --to 13800138000 --text hello | grep stat=DELIVRD
 kill $dev && wait $dev
 
 step "init replaces the package's files"
-./aliyunsim --no-url-check --push-timeout 20s \
-	--report-url "http://127.0.0.1:9776/callback/$(cat $etc/callback_secret)/smsreport" >sim.log 2>&1 &
-wait_for grep -q listens sim.log
+start_simulator
 cp $etc/policy.yaml start-policy.yaml
 printf 'AccessKey ID,AccessKey Secret\nsim-key,sim-secret\n' >AccessKey.csv
 smppctl init --key-file AccessKey.csv --account bank-otp --sign 速通银行 --yes --endpoint 127.0.0.1:18080 --plain | tee init.log
@@ -146,6 +166,7 @@ smppctl doctor --offline >/dev/null
 
 . ./test_damage.sh
 . ./test_backup.sh
+. ./test_move.sh
 . ./test_cluster.sh
 
 step "removal stops the node and keeps the data"

@@ -5,10 +5,6 @@ service=smppbridge-backup.service
 units=/etc/systemd/system
 opted_out=13800139999
 
-# lines_below PAGE HEADING prints the first code block of a section of the installed manual.
-lines_below() {
-	awk -v heading="$2" '/^## / { inside = index($0, heading) } inside && /^```/ { if (fences++) exit; next } fences' "$manual/$1" | grep .
-}
 restore_lines() { lines_below recovery.md my-only-server-has-died; }
 snapshots() { ls /backup | grep '^state-' | grep -vF .part-; }
 backup_files() { find /backup -printf '%p %s %C@\n' | sort; }
@@ -27,6 +23,18 @@ let_timer_elapse() {
 	wait_for has_new_snapshot "$before"
 	wait_for service_has_ended
 	[ "$(systemctl show --value -p Result $service)" = success ]
+}
+
+# new_server installs the package afresh. The service's group gets another number.
+new_server() {
+	local old_group
+	old_group=$(id -g smppbridge)
+	dpkg --purge smppbridge >/dev/null
+	remove_data
+	rm -rf $etc $units/smppbridge* /var/lib/systemd/timers/stamp-$timer
+	userdel smppbridge
+	groupadd --gid "$old_group" "occupant$old_group"
+	dpkg -i smppbridge_*.deb >/dev/null
 }
 
 check_restored() {
@@ -91,13 +99,7 @@ if systemctl start $service 2>/dev/null; then false; fi
 mount --bind /disk /backup
 
 step "the manual's lines restore a new server, on which the service's group has another number"
-dpkg --purge smppbridge >/dev/null
-remove_data
-rm -r $etc $units/smppbridge* /var/lib/systemd/timers/stamp-$timer
-old_group=$(id -g smppbridge)
-userdel smppbridge
-groupadd --gid "$old_group" occupant
-dpkg -i smppbridge_*.deb >/dev/null
+new_server
 restore_lines | sh -ex
 check_restored
 [ "$(stat -c %G $etc/* | uniq)" = smppbridge ]
