@@ -159,6 +159,9 @@ send
 systemctl start systemd-journald.service
 [ "$(property MainPID)" = "$pid" ]
 
+. ./test_settings.sh
+test_settings "the package"
+
 step "stop closes the port"
 systemctl stop smppbridged
 port_closed

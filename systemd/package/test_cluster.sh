@@ -16,6 +16,7 @@ step "one node becomes three"
 cp -a $etc alone
 systemctl start smppbridged
 wait_for ready
+change notify set < <(robot_lines valid-token-0)
 smppctl pause account bank-otp
 phone=$((phone + 1))
 submit
@@ -58,6 +59,7 @@ wait_for smppctl cluster status --check
 systemctl is-enabled smppbridged
 [ "$(stat -c %a:%U:%G $etc/* | uniq)" = 640:root:smppbridge ]
 send
+test_settings_of_member
 
 step "a member's backup restores a single server"
 mount -t tmpfs -o mode=0700 tmpfs /backup
@@ -72,4 +74,5 @@ send
 umount /backup
 forget_node
 cp -a alone/. $etc/
+start_simulator
 systemctl enable smppbridged

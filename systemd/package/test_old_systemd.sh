@@ -32,6 +32,7 @@ systemctl enable --now smppbridged
 [ "$(readlink "/proc/$(property MainPID)/exe")" = "$prefix/bin/smppbridged" ]
 send
 wait_for grep -q DELIVRD /var/log/smppbridge/messages.log
+test_settings "systemd 219"
 
 step "root recovers a backup, runs the node and kills it"
 smppctl cluster snapshot /root/backup
