@@ -26,9 +26,9 @@
 # build, demo, run and install must also work on macOS, which has make 3.81, bash 3.2 and BSD's tools.
 # The other targets need Linux.
 GO ?= go
-# The newest patch release, from "go list -m go@1.26". An older one may lack security fixes, so make warns.
+# The newest patch release of each Go version, as from "go list -m go@1.26". An older one may lack security fixes, so make warns.
 # A toolchain line in go.mod would instead stop a build that has no network.
-GO_PATCHED = 1.26.12
+GO_PATCHED = 1.26.12 1.27.3
 PREFIX ?= /usr/local
 ARCHS ?= amd64 arm64
 BIN = bin

@@ -54,6 +54,7 @@ func goWithoutLicence(t *testing.T) string {
 
 func TestOldGoIsToldItsCure(t *testing.T) {
 	const cure = "export GOTOOLCHAIN=go1.26.8\n"
+	const laterCure = "export GOTOOLCHAIN=go1.27.3\n"
 	for _, c := range []struct {
 		version, want string
 		fails         bool
@@ -65,9 +66,15 @@ func TestOldGoIsToldItsCure(t *testing.T) {
 		{"go1.26.7 X:nodwarf5", cure, false},
 		{"go1.26.8", "", false},
 		{"go1.26.10", "", false},
-		{"devel go1.27-1a2b3c Mon Jan 4", "", false},
+		{"go1.27rc1", laterCure, false},
+		{"go1.27.0", laterCure, false},
+		{"go1.27.2", laterCure, false},
+		{"go1.27.3", "", false},
+		{"go1.27.10", "", false},
+		{"go1.28.0", "", false},
+		{"devel go1.28-1a2b3c Mon Jan 4", "", false},
 	} {
-		out, err := inRoot("env", "GO="+goThatSays(t, c.version), "systemd/package/go-version.sh", "1.26.8")
+		out, err := inRoot("env", "GO="+goThatSays(t, c.version), "systemd/package/go-version.sh", "1.26.8", "1.27.3")
 		if (err != nil) != c.fails || !strings.Contains(out, c.want) || c.want == "" && out != "" {
 			t.Errorf("%q: got %q and the error %v, want %q and failure %v", c.version, out, err, c.want, c.fails)
 		}
