@@ -194,3 +194,84 @@ func TestQuestionWordAloneIsAKeyword(t *testing.T) {
 		t.Errorf("keywords = %q, want the query itself", got)
 	}
 }
+
+// An administrator searches for a task. Its section must be among the first three hits, not counting
+// the table of symptoms.
+func TestTasksFindTheirSections(t *testing.T) {
+	if testing.Short() {
+		t.Skip("searches over a hundred times")
+	}
+	t.Parallel()
+	for want, queries := range map[string][]string{
+		"access.md#add-a-user":                         {"添加用户", "创建用户", "新建用户", "新增用户", "添加管理员", "用户列表", "add user", "create a user", "list users"},
+		"access.md#remove-a-user":                      {"删除用户", "移除用户", "注销用户", "禁用用户", "disable user", "remove user", "delete a user"},
+		"access.md#roles":                              {"修改角色", "用户权限", "change role", "permissions"},
+		"access.md#passwords-and-tokens":               {"修改密码", "更换令牌", "生成令牌", "change password"},
+		"access.md#the-admin-socket":                   {"忘记密码", "重置密码", "reset password"},
+		"access.md#access-from-other-hosts":            {"HTTPS", "SSL", "启用HTTPS", "远程访问", "控制台证书", "enable HTTPS", "remote access"},
+		"access.md#behind-a-proxy":                     {"反向代理", "nginx", "reverse proxy"},
+		"access.md#openid-connect":                     {"单点登录", "SSO"},
+		"access.md#audit-log":                          {"审计日志", "audit log"},
+		"cluster.md#from-one-node-to-three":            {"添加节点", "扩容", "add node"},
+		"cluster.md#other-changes":                     {"删除节点", "修改节点地址", "更换证书", "remove node", "renew certificate"},
+		"cluster.md#drain-a-node":                      {"停机维护", "maintenance"},
+		"costs.md#budgets":                             {"设置预算", "set budget"},
+		"daily.md#add-an-account":                      {"添加账号", "新建账号", "新增账号", "create account", "add account"},
+		"daily.md#remove-an-account":                   {"删除账号", "remove account", "delete account"},
+		"daily.md#change-an-accounts-settings":         {"白名单", "限速", "修改配额", "IP allowlist", "change rate limit"},
+		"daily.md#change-a-password":                   {"修改账号密码", "account password"},
+		"daily.md#use-a-newly-approved-template":       {"添加模板", "添加签名", "add template", "add signature"},
+		"daily.md#pause-and-cancel":                    {"暂停发送", "恢复发送", "撤销短信", "cancel messages"},
+		"daily.md#prices-and-bills":                    {"导出账单", "查看费用", "设置单价", "修改价格", "export bill", "set price"},
+		"daily.md#back-up":                             {"定时备份", "备份数据", "back up"},
+		"drafts.md#file-and-follow":                    {"申请签名", "申请模板", "submit for approval"},
+		"daily.md#smppctl":                             {"查看状态", "check status"},
+		"lists.md#":                                    {"群发短信", "bulk send"},
+		"messages.md#trace-a-client":                   {"抓包", "capture packets"},
+		"node.md#disk":                                 {"清理磁盘", "保留时间", "free disk space"},
+		"kept.md#":                                     {"暂存", "keep unmatched"},
+		"messages.md#export":                           {"导出短信记录", "导出话单", "export CDR"},
+		"messages.md#count":                            {"统计发送量", "count messages"},
+		"messages.md#resend-failed-messages":           {"重发短信", "resend failed"},
+		"monitoring.md#a-chat-group":                   {"配置告警", "告警通知", "企业微信", "send alerts"},
+		"node.md#log":                                  {"查看日志", "日志级别", "view log", "log level"},
+		"node.md#restarts":                             {"重启服务", "修改配置", "restart"},
+		"node.md#files":                                {"修改端口", "配置文件", "change port"},
+		"providers.md#keys":                            {"更换AccessKey", "更换密钥", "rotate AccessKey"},
+		"replace.md#remove-a-template":                 {"删除模板", "remove template"},
+		"replace.md#replace-a-signature":               {"更换签名", "replace signature"},
+		"replies.md#manage-the-list":                   {"黑名单", "退订名单", "blocklist"},
+		"routes.md#a-spare-route":                      {"备用通道", "添加备用通道", "backup route"},
+		"routes.md#limits-per-phone-and-sending-hours": {"频率限制", "发送时段", "sending hours"},
+		"start.md#install":                             {"安装", "卸载", "install", "uninstall"},
+	} {
+		for _, query := range queries {
+			for _, language := range languagesOf(query) {
+				if got := firstSections(query, language); !slices.Contains(got, want) {
+					t.Errorf("search for %q in %s: the first hits are %v, want %s", query, language, got, want)
+				}
+			}
+		}
+	}
+}
+
+// languagesOf returns the languages whose readers would type the query. Acronyms belong to both.
+func languagesOf(query string) []string {
+	switch {
+	case strings.ContainsFunc(query, isChinese):
+		return []string{"zh"}
+	case query == strings.ToUpper(query):
+		return []string{"en", "zh"}
+	}
+	return []string{"en"}
+}
+
+// firstSections returns the first three hits as "page#anchor", without the table of symptoms.
+func firstSections(query, language string) (targets []string) {
+	for _, h := range search(query, language) {
+		if target := path.Base(h.Page) + "#" + h.Anchor; target != symptoms {
+			targets = append(targets, target)
+		}
+	}
+	return targets[:min(len(targets), 3)]
+}
