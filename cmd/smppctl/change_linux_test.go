@@ -10,6 +10,7 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+	"time"
 
 	"smppbridge/cmd/internal/daemontest"
 	"smppbridge/cmd/smppctl/internal/cli"
@@ -243,6 +244,15 @@ func TestForceNeverAcceptsAWrongSecret(t *testing.T) {
 
 	s.write("smppbridged.yaml", "data_dir: "+s.path("data")+"\ncredentials: {default: {source: env}}\n")
 	s.want(newKey, replaceKey+" --force", failure(`the source "env"`))
+}
+
+// The API checks the timestamp first, and a node sends despite a wrong clock.
+func TestAWrongClockHidesNoWrongSecret(t *testing.T) {
+	s := newSite(t)
+	s.callerEnv = s.network
+	s.apiAhead.Store(int64(8 * time.Hour))
+	s.want("new-key\nnew-secre\n", replaceKey+" --force", failure("secret is wrong"))
+	s.want(newKey, replaceKey, outcome{changes: "access_key"})
 }
 
 func TestATerminalIsAsked(t *testing.T) {

@@ -18,6 +18,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"testing"
 	"time"
@@ -65,6 +66,8 @@ type site struct {
 	smpp, admin  string
 	network      []string // the variables that lead to the API
 	callerEnv    []string // further variables of smppctl
+
+	apiAhead atomic.Int64 // how far the API's clock is ahead of this machine's, as a time.Duration
 
 	mu            sync.Mutex // guards the fields below
 	answer        func(http.ResponseWriter, *http.Request) bool
@@ -127,7 +130,8 @@ func (s *site) with(change func()) {
 // serveAPI runs the simulator behind a proxy, which leads every host name to it.
 func (s *site) serveAPI() {
 	signs := []aliyunsim.Sign{{Name: "青禾书店"}}
-	sim, err := aliyunsim.New(aliyunsim.Config{Accounts: []aliyunsim.Account{
+	now := func() time.Time { return time.Now().Add(time.Duration(s.apiAhead.Load())) }
+	sim, err := aliyunsim.New(aliyunsim.Config{Now: now, Accounts: []aliyunsim.Account{
 		{Name: "shop", Keys: []aliyunsim.Key{{ID: "old-key", Secret: "old-secret"}, {ID: "new-key", Secret: "new-secret"}}, Signs: signs,
 			Templates: []aliyunsim.Template{{Code: "SMS_480010002", Content: "订单已发货。", Type: aliyunsim.TypeNotice}}, ReportQueue: shopQueue},
 		{Name: "twin", Keys: []aliyunsim.Key{{ID: "twin-key", Secret: "twin-secret"}}, Signs: signs,
@@ -146,6 +150,7 @@ func (s *site) serveAPI() {
 			s.with(func() { s.senders = append(s.senders, r.Header.Get("Authorization")) })
 		}
 		maps.Copy(w.Header(), response.Header())
+		w.Header().Set("Date", now().UTC().Format(http.TimeFormat))
 		w.WriteHeader(response.Code)
 		_, _ = response.Body.WriteTo(w)
 	}))

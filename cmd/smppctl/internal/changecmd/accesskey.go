@@ -33,6 +33,7 @@ const queriesWithin = time.Minute
 type keyReplacement struct {
 	force  bool
 	keys   aliyun.Credentials
+	clock  apiClock
 	doubts []string // what keeps the queries from showing that the key fits; --force overrides them
 }
 
@@ -141,18 +142,26 @@ func (k *keyReplacement) queryRoute(ctx context.Context, r *configs.Route) (*pro
 	defer cancel()
 	route := nodefiles.AliyunRoute(r, k.keys)
 	route.Workers = 1
-	if r.Kind == configs.KindAliyunIntl {
-		return nil, doctor.TryAliyunIntl(ctx, route)
+	catalog, err := k.query(ctx, r.Kind, route)
+	if k.clock.correctAfter(ctx, err, route) {
+		return k.query(ctx, r.Kind, route)
 	}
-	client, err := aliyun.New(aliyun.Config{Routes: []aliyun.Route{route}})
+	return catalog, err
+}
+
+func (k *keyReplacement) query(ctx context.Context, kind string, route aliyun.Route) (*provider.Catalog, error) {
+	if kind == configs.KindAliyunIntl {
+		return nil, doctor.TryAliyunIntl(ctx, k.clock.config(route))
+	}
+	client, err := aliyun.New(k.clock.config(route))
 	if err != nil {
 		return nil, err
 	}
-	catalog, err := client.Catalog(ctx, r.Name)
+	catalog, err := client.Catalog(ctx, route.Name)
 	if err != nil {
 		return nil, err
 	}
-	_, err = client.Sent(ctx, r.Name, doctor.ProbePhone, time.Now(), time.Now())
+	_, err = client.Sent(ctx, route.Name, doctor.ProbePhone, k.clock.now(), k.clock.now())
 	if aliyun.ErrorCode(err) == httpcall.BadAnswer { // The list is incomplete, which is no fault of the key.
 		err = nil
 	}
@@ -176,12 +185,16 @@ func missingTemplates(p *configs.Policy, routes []string, known []provider.Catal
 }
 
 func (k *keyReplacement) checkQueues(s *session, queues []configs.Queue) error {
+	client, err := aliyun.New(k.clock.config())
+	if err != nil {
+		return err
+	}
 	for _, q := range queues {
 		if q.Credentials != configs.DefaultCredential {
 			continue
 		}
 		ctx, cancel := context.WithTimeout(s.Cmd.Context(), queriesWithin)
-		err := doctor.TryQueue(ctx, &q, k.keys)
+		err := client.TryQueue(ctx, nodefiles.AliyunQueue(&q, k.keys))
 		cancel()
 		if doctor.IsOnlyLook(err) { // The key has got the queue's token.
 			fmt.Fprintln(s.Cmd.OutOrStdout(), cli.Translate(s.Cmd, "init.queue_doubt", q.Name, doctor.Describe(err), cli.Translate(s.Cmd, doctor.QueueCure(err))))

@@ -5,6 +5,7 @@
 //	change.go     the shared steps
 //	checks.go     what must hold before a restart
 //	node.go       what the running node has, and its restart
+//	clock.go      the API's time, for the queries that check a key
 //	accesskey.go, notify.go, open.go  the commands
 package changecmd
 

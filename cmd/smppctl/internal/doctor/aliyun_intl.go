@@ -17,15 +17,16 @@ func (p *probe) checkAliyunIntl(ctx context.Context) {
 		return
 	}
 	route := aliyun.Route{Name: p.Name, Endpoint: p.Addr, Plain: p.Plain, Credentials: p.keys, Timeout: p.Timeout}
-	p.reportQuery("QueryMessage", TryAliyunIntl(ctx, route))
+	p.reportQuery("QueryMessage", TryAliyunIntl(ctx, aliyun.Config{Routes: []aliyun.Route{route}}))
 }
 
-// TryAliyunIntl checks that the international API accepts a route's AccessKey. It sends no SMS.
-func TryAliyunIntl(ctx context.Context, route aliyun.Route) error {
-	client, err := aliyunintl.New(aliyun.Config{Routes: []aliyun.Route{route}})
+// TryAliyunIntl checks that the international API accepts the AccessKey of the only route in cfg.
+// It sends no SMS.
+func TryAliyunIntl(ctx context.Context, cfg aliyun.Config) error {
+	client, err := aliyunintl.New(cfg)
 	if err != nil {
 		return err
 	}
-	_, err = client.Query(ctx, provider.Query{Route: route.Name, BizID: "1"})
+	_, err = client.Query(ctx, provider.Query{Route: cfg.Routes[0].Name, BizID: "1"})
 	return err
 }
