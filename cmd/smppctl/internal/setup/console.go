@@ -1,6 +1,7 @@
 package setup
 
 import (
+	"crypto/rand"
 	"crypto/x509"
 	"encoding/pem"
 	"net"
@@ -51,7 +52,9 @@ func newCertificate(port string, names []string) (cert, key []byte, err error) {
 		}
 	}
 	slices.Sort(hosts)
-	pair, err := nodefiles.SelfSigned("smppbridge "+port, 3650*24*time.Hour, slices.Compact(hosts)...)
+	// OpenSSL tries only the first trusted certificate with a subject, and a client may trust several nodes.
+	subject := "smppbridge " + port + " " + rand.Text()[:8]
+	pair, err := nodefiles.SelfSigned(subject, 3650*24*time.Hour, slices.Compact(hosts)...)
 	if err != nil {
 		return nil, nil, err
 	}

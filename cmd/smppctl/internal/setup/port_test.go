@@ -114,3 +114,17 @@ func TestTheCertificateNamesThisMachine(t *testing.T) {
 		}
 	}
 }
+
+// OpenSSL finds a trusted certificate by its subject, so it would accept only the first member of a cluster.
+func TestEachCertificateHasItsOwnSubject(t *testing.T) {
+	subject := func() string {
+		cert, key, err := newCertificate(PortAPI, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return must(tls.X509KeyPair(cert, key)).Leaf.Subject.String()
+	}
+	if first, second := subject(), subject(); first == second {
+		t.Errorf("both certificates have the subject %s", first)
+	}
+}
