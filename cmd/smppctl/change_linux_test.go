@@ -181,7 +181,12 @@ func TestOpenedPortsWork(t *testing.T) {
 	out, _ := s.command("status --ca-file console.crt --http https://" + s.admin).CombinedOutput()
 	wantParts(t, string(out), "401")
 	s.write("list.csv", "13800138000\n")
-	list := s.command("send --list list.csv --account shop --template SMS_480010002 --yes --http data/admin.sock --ca-file api.crt --api https://" + api)
+	const send = "send --list list.csv --account shop --template SMS_480010002 --yes --http data/admin.sock"
+	plain := s.command(send + " --wait 1s --api " + api)
+	plain.Env = append(plain.Env, "SMPP_PASSWORD=secret")
+	out, _ = plain.CombinedOutput()
+	wantParts(t, string(out), "accepts only HTTPS", "--ca-file")
+	list := s.command(send + " --ca-file api.crt --api https://" + api)
 	list.Env = append(list.Env, "SMPP_PASSWORD=secret")
 	if out, err := list.CombinedOutput(); err != nil {
 		t.Errorf("send --list: %v\n%s", err, out)

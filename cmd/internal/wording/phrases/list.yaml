@@ -5,6 +5,7 @@
 '%s (code %d)': '%s（返回码 %d）'
 '--api: %w': '请求 HTTP 接口失败，请确认节点已开启该接口（smppctl config open api），且 --api 是它的地址。%w'
 '--api: the answer (%s) is not from the HTTP API': '--api：收到的响应（%s）并非来自 HTTP 接口'
+'--api: this port accepts only HTTPS; begin the address with https://, and give a self-signed certificate with --ca-file': '--api：该端口只接受 HTTPS；请在地址前加上 https://，自签名证书还需用 --ca-file 指定'
 '--column: the first column is 1': '--column：列号从 1 开始'
 '--list needs a file, because the progress is saved next to it': '--list 必须指定文件，因为进度要保存在它旁边'
 '--list needs either --template or --text; for a column of whole texts, use --text ''${HEADER}''': '--list 需要 --template 或 --text，且只能选一个；如果某列就是完整内容，请用 --text ''${列名}'''

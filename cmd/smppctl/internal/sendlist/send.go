@@ -187,7 +187,13 @@ func (s *sender) post(ctx context.Context, n *line) answer {
 		Code    *int   `json:"code"`
 		Message string `json:"message"`
 	}
-	if json.NewDecoder(io.LimitReader(resp.Body, 1<<20)).Decode(&body) != nil || body.Code == nil {
+	content, _ := io.ReadAll(io.LimitReader(resp.Body, 1<<20)) // An incomplete answer fails below.
+	if resp.StatusCode == http.StatusBadRequest && bytes.Contains(content, []byte("HTTP request to an HTTPS server")) {
+		// The node has not read the request, and all other lines would fail too.
+		return answer{status: http.StatusUpgradeRequired,
+			err: textfile.Errorf("--api: this port accepts only HTTPS; begin the address with https://, and give a self-signed certificate with --ca-file")}
+	}
+	if json.NewDecoder(bytes.NewReader(content)).Decode(&body) != nil || body.Code == nil {
 		return answer{unknown: true, err: textfile.Errorf("--api: the answer (%s) is not from the HTTP API", resp.Status)}
 	}
 	message := s.words().SendAnswer(smpp.Status(*body.Code), body.Message)
