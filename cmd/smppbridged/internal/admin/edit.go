@@ -54,7 +54,7 @@ func (s *Server) addAccount(r request, req adminapi.NewAccount) (out adminapi.Po
 		return out, err
 	}
 	out.Addresses = s.addresses(req.Protocol)
-	warned := slices.ContainsFunc(out.Warnings, func(w string) bool { return strings.Contains(w, "cmpp.listen") })
+	warned := slices.ContainsFunc(out.Warnings, func(w string) bool { return strings.Contains(w, "config open cmpp") }) // in any language
 	if isCMPP && len(out.Addresses) == 0 && !warned {
 		out.Warnings = append(out.Warnings, "this node has no cmpp.listen: run `sudo smppctl config open cmpp` on the node")
 	}
