@@ -1,6 +1,9 @@
 package main
 
 import (
+	"bufio"
+	"crypto/tls"
+	"encoding/pem"
 	"fmt"
 	"io"
 	"maps"
@@ -11,6 +14,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"golang.org/x/sys/unix"
 
 	"smppbridge/cmd/internal/daemontest"
 	"smppbridge/cmd/smppctl/internal/cli"
@@ -193,6 +198,35 @@ func TestOpenedPortsWork(t *testing.T) {
 	}
 }
 
+func TestARenewedCertificateIsServedAtOnce(t *testing.T) {
+	s := newSite(t)
+	api := daemontest.FreeAddr(t)
+	s.configure("api: {listen: '" + api + "', tls: {cert_file: api.crt, key_file: api.key}}\n")
+	open := "config open api --yes --name [fd00::9] " + api
+	s.want("", open, outcome{changes: "api.crt api.key", says: []string{"https://[fd00::9]:"}})
+	s.startService(false)
+	removeFiles := func() {
+		cli.Must(os.Remove(s.path("api.crt")))
+		cli.Must(os.Remove(s.path("api.key")))
+	}
+	removeFiles()
+	s.want("", open+" --dry-run --lang zh", outcome{says: []string{"只信任旧证书", "需要重启"}})
+	s.want("", open, outcome{changes: "api.crt api.key", restarts: 1, says: []string{"trust only an earlier one", "runs with these files"}})
+	conn, err := tls.Dial("tcp", api, &tls.Config{InsecureSkipVerify: true})
+	cli.Must(err)
+	served := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: conn.ConnectionState().PeerCertificates[0].Raw})
+	conn.Close()
+	if string(served) != s.files()["api.crt"] {
+		t.Error("the node serves the old certificate")
+	}
+
+	// Only the first restart fails. The second one needs a certificate too.
+	removeFiles()
+	keys := []string{"", s.files()["access_key"]}
+	s.with(func() { s.beforeRestart = func(n int) { s.write("access_key", keys[n-1]) } })
+	s.want("", open, outcome{fails: true, changes: "api.crt api.key", restarts: 2, says: []string{"certificate stays", "runs with them again"}})
+}
+
 func TestANodeOutsideSystemdIsNotRestarted(t *testing.T) {
 	s := newSite(t)
 	s.startService(false)
@@ -207,11 +241,12 @@ func TestANodeOutsideSystemdIsNotRestarted(t *testing.T) {
 func TestAStoppedNodeGetsItsFiles(t *testing.T) {
 	s := newSite(t)
 	s.want(newKey, "accesskey replace -", failure("add --yes"))
-	s.want("new-key\n", replaceKey, failure("cannot read an AccessKey"))
+	s.want("new-key\n", replaceKey, failure("cannot read an AccessKey: "))
 	s.want("", "accesskey replace new-secret --yes", failure("cannot read an AccessKey"))
 	s.want("token123", "notify set --yes", failure("webhook URL"))
 	s.want("token123", "notify set --yes --lang zh", failure("第一行"))
 	s.want("", "notify set --yes --daily-at 09:00", failure("webhook URL"))
+	s.want("a b c", "notify set --yes", failure("the first line must be"))
 	s.want("", "notify set --yes --daily-at 25:00", failure("00:00 to 23:59"))
 	s.want("", "config open smpp --yes", failure("api, cmpp or console"))
 	s.want("", "config open api --yes 203.0.113.1", failure("an address of this machine"))
@@ -251,6 +286,62 @@ func TestForceNeverAcceptsAWrongSecret(t *testing.T) {
 	s.want(newKey, replaceKey+" --force", failure(`the source "env"`))
 }
 
+func TestForceOverridesOtherRefusals(t *testing.T) {
+	s := newSite(t)
+	s.callerEnv = s.network
+	refuse := func(code string) {
+		s.with(func() { s.answer = answering("QuerySmsTemplateList", http.StatusBadRequest, `{"Code":"`+code+`"}`) })
+	}
+	forced := outcome{says: []string{"--force accepts it"}}
+	for _, code := range []string{"isv.PRODUCT_UN_SUBSCRIPT", "isv.ACCOUNT_NOT_EXISTS", "isv.DENY_IP_RANGE", "InvalidAccessKeyId.AccessPolicyDenied"} {
+		refuse(code)
+		s.want(newKey, replaceKey, failure(code, "add --force"))
+		s.want(newKey, replaceKey+" --force --dry-run", forced)
+	}
+	for _, code := range []string{"InvalidAccessKeyId.Inactive", "InvalidAccessKeyId"} {
+		refuse(code)
+		s.want(newKey, replaceKey+" --force", failure("refuses the new AccessKey"))
+	}
+	s.configure("policy: {file: ''}\n") // The endpoint is guessed.
+	refuse("isv.PRODUCT_UN_SUBSCRIPT")
+	s.want(newKey, replaceKey+" --force", outcome{changes: "access_key", says: []string{"PRODUCT_UN_SUBSCRIPT"}})
+}
+
+func TestATerminalDoesNotShowTheAccessKey(t *testing.T) {
+	s := newSite(t)
+	s.callerEnv = s.network
+	screen, terminal := daemontest.OpenTerminal(t)
+	defer screen.Close()
+	cmd := s.command(replaceKey + " --config smppbridged.yaml")
+	cmd.Stdin, cmd.Stdout, cmd.Stderr = terminal, terminal, terminal
+	cli.Must(cmd.Start())
+	terminal.Close()
+	shown := bufio.NewReader(screen)
+	for _, answer := range []string{"new-key", "new-secret"} {
+		if answer == "new-secret" { // The echo is on between the questions, until the second has been shown.
+			_, _ = shown.ReadString('\n')
+			_, _ = shown.ReadString(':')
+		}
+		waitForNoEcho(t, screen)
+		fmt.Fprintln(screen, answer)
+	}
+	out, _ := io.ReadAll(shown) // Linux returns EIO after the program exits.
+	if err := cmd.Wait(); err != nil || strings.Contains(string(out), "new-secret") || s.files()["access_key"] != "new-key\nnew-secret\n" {
+		t.Errorf("error = %v, access_key = %q; want the new key, and no secret in:\n%s", err, s.files()["access_key"], out)
+	}
+}
+
+func waitForNoEcho(t *testing.T, screen *os.File) {
+	for deadline := time.Now().Add(30 * time.Second); time.Now().Before(deadline); time.Sleep(10 * time.Millisecond) {
+		settings, err := unix.IoctlGetTermios(int(screen.Fd()), unix.TCGETS)
+		cli.Must(err)
+		if settings.Lflag&unix.ECHO == 0 {
+			return
+		}
+	}
+	t.Fatal("the terminal echoes the input")
+}
+
 // The API checks the timestamp first, and a node sends despite a wrong clock.
 func TestAWrongClockHidesNoWrongSecret(t *testing.T) {
 	s := newSite(t)
@@ -280,17 +371,29 @@ func TestATerminalIsAsked(t *testing.T) {
 	}
 }
 
-func TestAClustersOtherMembersAreNamed(t *testing.T) {
-	s := newSite(t)
+// serveOlderNode plays a node of an older release, which does not tell its settings.
+func (s *site) serveOlderNode(answer string) {
 	cli.Must(os.Mkdir(s.path("data"), 0o700))
 	socket, err := net.Listen("unix", s.path("data/admin.sock"))
 	cli.Must(err)
 	node := &http.Server{Handler: http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-		_, _ = io.WriteString(w, `{"node":"n1","addr":"10.0.0.1:7775","members":[{"node":"n1","addr":"10.0.0.1:7775"},{"node":"n2","addr":"10.0.0.2:7775"}]}`)
+		_, _ = io.WriteString(w, answer)
 	})}
 	go func() { _ = node.Serve(socket) }()
-	defer node.Close()
-	// This node is of an older release, which does not tell its settings.
+	s.Cleanup(func() { node.Close() })
+}
+
+func TestAnOlderNodeIsTrustedAfterItsRestart(t *testing.T) {
+	s := newSite(t)
+	s.serveOlderNode(`{"ready":"ready"}`)
+	daemontest.WriteFile(t, s.systemd+"/state", fmt.Sprintf("ActiveState=active\nMainPID=%d\n", os.Getpid()))
+	daemontest.WriteFile(t, s.systemd+"/reply", "0") // Each restart succeeds.
+	s.want("", "config open cmpp --yes "+daemontest.FreeAddr(t), outcome{changes: "smppbridged.yaml", says: []string{"Restarting", "runs with these files"}})
+}
+
+func TestAClustersOtherMembersAreNamed(t *testing.T) {
+	s := newSite(t)
+	s.serveOlderNode(`{"node":"n1","addr":"10.0.0.1:7775","members":[{"node":"n1","addr":"10.0.0.1:7775"},{"node":"n2","addr":"10.0.0.2:7775"}]}`)
 	s.want("", "config open console --yes", failure("cluster.advertise differs"))
 	s.write("smppbridged.yaml", strings.Replace(s.files()["smppbridged.yaml"], "cluster: {", "cluster: {insecure: true, advertise: '10.0.0.1:7775', ", 1))
 	s.want("", "config open console --yes --insecure", outcome{changes: "smppbridged.yaml", says: []string{"one at a time: n2 (10.0.0.2:7775)\n", "One step remains", "unencrypted"}})

@@ -102,6 +102,12 @@ func Of(code string) (Error, bool) {
 	return Error{}, false
 }
 
+// IsWrongKey reports whether the error blames the key itself, which is mistyped, disabled or expired.
+// The other errors that refuse a key depend on the endpoint, the cloud account or the caller's address.
+func (e Error) IsWrongKey() bool {
+	return e.RefusesKey && slices.Contains([]Cause{BadKey, AddressOrKey, Signature}, e.Cause)
+}
+
 func (e Error) covers(code string) bool {
 	if prefix, ok := strings.CutSuffix(e.Code, "*"); ok {
 		return strings.HasPrefix(code, prefix)

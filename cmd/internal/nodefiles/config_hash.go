@@ -3,20 +3,50 @@ package nodefiles
 import (
 	"crypto/sha256"
 	"encoding/hex"
-	"encoding/json"
+	"fmt"
 	"os"
+	"slices"
+	"strings"
+
+	"go.yaml.in/yaml/v3"
 
 	"smppbridge/configs"
+	"smppbridge/configs/textfile"
 )
 
-// ConfigHash returns a hash of the settings, which shows whether a node has started with them. The
-// paths in n must not be resolved, because they differ between the service and its operator.
-func ConfigHash(n configs.Node) string {
-	n.Callback.Secret = ""        // Viewers can read the hash.
-	n.Cluster.Bootstrap = false   // A backup changes this setting, which a running node no longer needs.
-	encoded, _ := json.Marshal(n) // Valid settings always encode.
-	sum := sha256.Sum256(encoded)
+// ConfigHash returns a hash of a valid configuration's settings, which shows whether a node has started
+// with them. It depends only on the document's keys and values, so that all versions compute the same.
+func ConfigHash(text string) string {
+	var document yaml.Node
+	if yaml.Unmarshal([]byte(text), &document) != nil || len(document.Content) == 0 {
+		return ""
+	}
+	lines := settingLines("", document.Content[0])
+	slices.Sort(lines)
+	sum := sha256.Sum256([]byte(strings.Join(lines, "\n")))
 	return hex.EncodeToString(sum[:8])
+}
+
+// settingLines returns a line with the path and value of n, and of each node below it.
+func settingLines(path string, n *yaml.Node) (lines []string) {
+	if n.Kind == yaml.AliasNode {
+		n = n.Alias
+	}
+	switch path {
+	case ".callback.secret": // Viewers can read the hash.
+	case ".cluster.bootstrap": // A backup changes this setting, which a running node no longer needs.
+	case ".callback", ".cluster": // The section may exist only for one of the above.
+	default:
+		lines = append(lines, fmt.Sprintf("%q %q", path, n.Value))
+	}
+	for i, child := range n.Content {
+		if n.Kind == yaml.SequenceNode {
+			lines = append(lines, settingLines(fmt.Sprint(path, ".", i), child)...)
+		} else if isValue := i%2 == 1; isValue {
+			lines = append(lines, settingLines(path+"."+n.Content[i-1].Value, child)...)
+		}
+	}
+	return lines
 }
 
 // ReadConfigHash returns the [ConfigHash] of a file, or "" if the file is not a valid configuration.
@@ -29,9 +59,9 @@ func ReadConfigHash(path string) string {
 	if err != nil {
 		return ""
 	}
-	n, err := configs.ParseNode(path, content)
-	if err != nil {
+	if _, err := configs.ParseNode(path, content); err != nil {
 		return ""
 	}
-	return ConfigHash(*n)
+	text, _ := textfile.Decode(content) // ParseNode has decoded it.
+	return ConfigHash(text)
 }

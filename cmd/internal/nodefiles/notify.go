@@ -47,11 +47,11 @@ func NotifyRobot(c configs.Notify) (Robot, error) {
 // Lark and private installations have their own hosts.
 func ParseRobot(content string) (r Robot, err error) {
 	if len(content) > maxRobotFile {
-		return r, textfile.Errorf("the file is longer than %d bytes", maxRobotFile)
+		return r, textfile.Errorf("the robot's URL and secret are longer than %d bytes", maxRobotFile)
 	}
 	lines := strings.Fields(credfile.Folded(content))
 	if len(lines) == 0 || len(lines) > 2 {
-		return r, textfile.Errorf("the file must have the robot's URL, and may have its secret on a second line")
+		return r, textfile.Errorf("the first line must be the robot's URL, and only its secret may follow")
 	}
 	if len(lines) == 2 {
 		r.Secret = credfile.Unquote(lines[1])

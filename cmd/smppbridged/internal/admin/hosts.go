@@ -34,8 +34,10 @@ func GuardHosts(cfg configs.HTTP, h, otherSite http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		open := slices.Contains(openPaths, r.URL.Path) || strings.HasPrefix(r.URL.Path, manualPrefix)
 		if !open && !access.OnSocket(r) && !slices.ContainsFunc(names, func(name string) bool { return isOwnHost(r.Host, name) }) {
+			// Without the address, the command would open a loopback port to other hosts.
 			adminapi.WriteError(w, adminapi.Refuse(http.StatusMisdirectedRequest,
-				"%q is not a name of this listener: use its IP address, or set this name in http.listen or http.names", r.Host))
+				"%q is not a name of this listener: use its IP address, or add the name to http.names with: sudo smppctl config open console %s --name HOST",
+				r.Host, cfg.Listen))
 			return
 		}
 		guarded.ServeHTTP(w, withOrigin(r))

@@ -3,6 +3,7 @@ package admin
 import (
 	"net/http"
 	"net/http/httptest"
+	"strings"
 	"testing"
 
 	"smppbridge/configs"
@@ -14,6 +15,16 @@ func TestOwnHost(t *testing.T) {
 		if got := isOwnHost(host, "n1.example"); got != want {
 			t.Errorf("isOwnHost(%q) = %t, want %t", host, got, want)
 		}
+	}
+}
+
+func TestAnUnknownHostIsToldTheCommand(t *testing.T) {
+	w := httptest.NewRecorder()
+	guarded := GuardHosts(configs.HTTP{Listen: "127.0.0.1:19775"}, http.NotFoundHandler(), http.NotFoundHandler())
+	guarded.ServeHTTP(w, httptest.NewRequest("GET", "http://sms.example/", nil))
+	const want = "http.names with: sudo smppctl config open console 127.0.0.1:19775 --name HOST"
+	if !strings.Contains(w.Body.String(), want) {
+		t.Errorf("response = %s, want %s", w.Body, want)
 	}
 }
 

@@ -58,9 +58,9 @@ func (k *keyReplacement) plan(s *session) error {
 	if credential.Source != "file" {
 		return s.fail("key.not_a_file", credential.Source)
 	}
-	content, err := cli.ReadKeyFile(s.Cmd, s.Cmd.Flags().Arg(0))
+	content, err := readKey(s, s.Cmd.Flags().Arg(0))
 	if err != nil {
-		return s.fail("key.unreadable", err)
+		return s.fail("key.unreadable", err) // It omits the file's name, which may be a pasted secret.
 	}
 	keys, err := aliyun.ParseKeys(content)
 	if err != nil {
@@ -84,7 +84,20 @@ func (k *keyReplacement) plan(s *session) error {
 	return nil
 }
 
-// check queries all routes and queues that use the key. It returns an error if the key cannot send.
+// readKey returns the content of a key file. For "-" on a terminal, it asks without an echo.
+func readKey(s *session, file string) ([]byte, error) {
+	if file != "-" || !s.Terminal {
+		return cli.ReadKeyFile(s.Cmd, file)
+	}
+	id, err := s.ReadHidden(s.text("key.ask_id"))
+	if err != nil {
+		return nil, err
+	}
+	secret, err := s.ReadHidden(s.text("key.ask_secret"))
+	return []byte(id + "\n" + secret + "\n"), err
+}
+
+// check queries all routes and queues that use the key. It returns an error if the ID or the secret is wrong.
 func (k *keyReplacement) check(s *session) error {
 	if s.node != nil {
 		s.node.process.UseNetwork()
@@ -207,8 +220,8 @@ func (k *keyReplacement) checkQueues(s *session, queues []configs.Queue) error {
 	return nil
 }
 
-// judge returns an error if a failed query proves that the key cannot send. It notes any other failure
-// as a doubt.
+// judge returns an error if a failed query proves that the ID or the secret is wrong. It notes any other
+// failure as a doubt.
 func (k *keyReplacement) judge(s *session, subject string, err error, cureOf func(error) string) error {
 	if err == nil {
 		return nil
@@ -221,7 +234,7 @@ func (k *keyReplacement) judge(s *session, subject string, err error, cureOf fun
 		cure = "change.key.unreachable"
 	}
 	finding := s.text("key.query_failed", subject, cli.Translate(s.Cmd, cure), doctor.Describe(err))
-	if known, _ := accounterror.Of(aliyun.AnsweredCode(err)); known.RefusesKey {
+	if known, _ := accounterror.Of(aliyun.AnsweredCode(err)); known.IsWrongKey() {
 		return s.fail("key.refused", finding)
 	}
 	k.doubts = append(k.doubts, finding)

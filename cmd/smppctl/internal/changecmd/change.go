@@ -161,7 +161,7 @@ func (s *session) preview(restarts bool) {
 	if !s.node.wasReady {
 		s.say("not_ready")
 	}
-	if !s.node.hasSettings(s.change.Old) {
+	if !s.node.hasSettings(s.change.OldHash) {
 		s.say("earlier_edits", s.change.File)
 	}
 }
@@ -208,6 +208,9 @@ func (s *session) confirm(ctx context.Context, t task) error {
 func (s *session) rollBack(ctx context.Context, cause error, hasRestarted bool) error {
 	if len(s.change.Paths()) == 0 {
 		return s.fail("nothing_to_restore", cause)
+	}
+	if hasRestarted && s.change.KeepRenewed() {
+		s.say("certificate_stays")
 	}
 	if err := s.change.Restore(); err != nil {
 		return s.fail("not_restored", cause, err)

@@ -19,6 +19,7 @@ import (
 	"smppbridge/cmd/internal/unit"
 	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/cmd/smppctl/internal/doctor"
+	"smppbridge/cmd/smppctl/internal/setup"
 	"smppbridge/configs"
 )
 
@@ -44,7 +45,7 @@ func (s *session) checkFiles() error {
 
 // checkRestart refuses what passes "config check", but can stop a running node at its restart.
 func (s *session) checkRestart() error {
-	if key := s.node.editedIdentity(s.change.Old); key != "" {
+	if key := s.node.editedIdentity(s.change); key != "" {
 		return s.fail("edited_identity", key)
 	}
 	if file := s.uncheckedKeyFile(); file != "" {
@@ -60,9 +61,10 @@ func (s *session) checkRestart() error {
 }
 
 // editedIdentity returns the setting that no longer has the node's name or cluster address, or "".
-func (n *node) editedIdentity(settings *configs.Node) string {
+func (n *node) editedIdentity(c *setup.Change) string {
+	settings := c.Old
 	switch {
-	case n.hasSettings(settings) || n.cluster.Node == "":
+	case n.hasSettings(c.OldHash) || n.cluster.Node == "":
 		return ""
 	case settings.NodeID != "" && settings.NodeID != n.cluster.Node:
 		return "node_id"

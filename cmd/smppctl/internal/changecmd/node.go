@@ -13,7 +13,6 @@ import (
 	"time"
 
 	"smppbridge/cmd/internal/adminapi"
-	"smppbridge/cmd/internal/nodefiles"
 	"smppbridge/cmd/internal/runas"
 	"smppbridge/cmd/internal/unit"
 	"smppbridge/cmd/smppctl/internal/cli"
@@ -30,6 +29,7 @@ type node struct {
 	admin     adminapi.Client  // through admin.sock
 	isService bool             // its process is that of the systemd service
 	wasReady  bool             // before the change
+	restarted bool             // by this command
 	cluster   adminapi.Cluster // zero while the node starts
 
 	// refresh updates these fields.
@@ -100,15 +100,19 @@ func (n *node) ready(ctx context.Context) error {
 	return err
 }
 
-// hasSettings reports whether the node is known to have started with the settings.
-func (n *node) hasSettings(settings *configs.Node) bool {
-	return n.setup.ConfigHash == nodefiles.ConfigHash(*settings)
+// hasSettings reports whether the node is known to have started with the settings that have the hash.
+func (n *node) hasSettings(hash string) bool {
+	if n.setup.ConfigHash == "" { // An older release reports none.
+		return n.restarted
+	}
+	return n.setup.ConfigHash == hash
 }
 
 // differsFrom reports whether the node needs a restart to use the change. It reloads the files that it
-// reads itself, but systemd copies a credential only at the start.
+// reads itself, but systemd copies a credential only at the start, and a certificate's reload is late.
 func (n *node) differsFrom(c *setup.Change) bool {
-	if !n.hasSettings(c.Node) {
+	hasOldCertificate := c.NewCertificate && !n.restarted
+	if hasOldCertificate || !n.hasSettings(c.Hash) {
 		return true
 	}
 	for name, content := range c.Credentials() {
@@ -138,6 +142,7 @@ func (s *session) restart(ctx context.Context) error {
 	if err := setup.RunSystemctl(ctx, []string{"restart", "smppbridged"}); err != nil {
 		return s.startFailure(err)
 	}
+	s.node.restarted = true
 	for deadline := time.Now().Add(readyWithin); ; time.Sleep(200 * time.Millisecond) {
 		err := s.node.refresh(ctx)
 		if err == nil && s.node.wasReady {

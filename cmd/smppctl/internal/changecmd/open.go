@@ -63,6 +63,9 @@ func (p *portOpening) plan(s *session) (err error) {
 	if p.becomesHTTPS(s) {
 		s.say("open.breaks." + p.request.Port)
 	}
+	if p.opened.Renewed {
+		s.say("open.renews", p.opened.CertFile)
+	}
 	return nil
 }
 
@@ -73,7 +76,7 @@ func (p *portOpening) becomesHTTPS(s *session) bool {
 		return false
 	}
 	isServed := s.node != nil && s.node.setup.Listeners[p.opened.Key] != ""
-	return p.opened.WasPlain || isServed && p.opened.NewCertificate && !s.node.hasSettings(s.change.Old)
+	return p.opened.WasPlain || isServed && s.change.NewCertificate && !s.node.hasSettings(s.change.OldHash)
 }
 
 // verify has nothing to add, because a node that cannot open a configured port does not start.
@@ -81,8 +84,8 @@ func (*portOpening) verify(context.Context, *session) error { return nil }
 
 func (p *portOpening) advise(s *session, _ bool) {
 	address := nodefiles.ReachableAddr(p.opened.Listen)
-	if _, port, _ := net.SplitHostPort(address); len(p.request.Names) > 0 {
-		address = net.JoinHostPort(p.request.Names[0], port)
+	if _, port, _ := net.SplitHostPort(address); len(p.opened.Names) > 0 {
+		address = net.JoinHostPort(p.opened.Names[0], port)
 	}
 	switch {
 	case p.request.Port == setup.PortCMPP:
@@ -93,7 +96,7 @@ func (p *portOpening) advise(s *session, _ bool) {
 		s.say("open."+p.request.Port, "http://"+address+"/")
 		p.sayWhoMayConnect(s)
 	}
-	if p.opened.NewCertificate {
+	if s.change.NewCertificate {
 		s.say("open.trust."+p.request.Port, cli.ShellWord(p.opened.CertFile))
 	}
 	if p.request.Port == setup.PortConsole {

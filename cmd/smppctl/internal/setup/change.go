@@ -29,11 +29,17 @@ type Change struct {
 	Old     *configs.Node // the settings before the change; their paths are not resolved
 	Node    *configs.Node // the settings after the change; set by Prepare
 
+	OldHash string // the [nodefiles.ConfigHash] of Old
+	Hash    string // that of Node; set by Prepare
+
+	NewCertificate bool // OpenPort has created one
+
 	config  []byte // the file's old content
 	oldText string
 	editor  editor
 	files   []replacement
 	written []replacement
+	renewed []string // the missing certificate and key that the old configuration needs too
 }
 
 // A replacement is the new content of a file, which may equal the old one.
@@ -61,6 +67,7 @@ func OpenChange(file string) (_ *Change, err error) {
 	}
 	c.oldText, err = textfile.Decode(c.config)
 	c.editor.text = c.oldText
+	c.OldHash = nodefiles.ConfigHash(c.oldText)
 	return c, err
 }
 
@@ -85,6 +92,7 @@ func (c *Change) Prepare() (err error) {
 	if c.Node, err = c.editor.parse(c.File); err != nil {
 		return err
 	}
+	c.Hash = nodefiles.ConfigHash(c.editor.text)
 	_, config, err := c.member().configPermissions()
 	if err != nil {
 		return err
@@ -231,6 +239,13 @@ func (c *Change) Write() error {
 		}
 	}
 	return nil
+}
+
+// KeepRenewed makes Restore leave a new certificate without which the old configuration cannot start.
+// It reports whether there is one.
+func (c *Change) KeepRenewed() bool {
+	c.written = slices.DeleteFunc(c.written, func(r replacement) bool { return slices.Contains(c.renewed, r.Name) })
+	return len(c.renewed) > 0
 }
 
 // Restore undoes Write. It stops at the first error, so the configuration never names a missing file.

@@ -9,6 +9,7 @@ import (
 	"net"
 	"net/netip"
 	"os"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -36,13 +37,14 @@ type PortRequest struct {
 
 // An OpenedPort describes a port after the change.
 type OpenedPort struct {
-	Key, Listen    string // the setting, and its value
-	CertFile       string // the resolved path; empty for a plain port
-	NewCertificate bool
-	WasPlain       bool // the old configuration had the port open, without TLS
-	Loopback       bool
-	Proxied        bool
-	Insecure       bool
+	Key, Listen string   // the setting, and its value
+	CertFile    string   // the resolved path; empty for a plain port
+	Names       []string // those of the request, without brackets or a final dot
+	Renewed     bool     // the old configuration had the port open with TLS, and it gets a new certificate
+	WasPlain    bool     // the old configuration had the port open, without TLS
+	Loopback    bool
+	Proxied     bool
+	Insecure    bool
 }
 
 // listener holds the settings of a port.
@@ -75,13 +77,16 @@ func (c *Change) OpenPort(r PortRequest) (OpenedPort, error) {
 	if err != nil {
 		return OpenedPort{}, err
 	}
+	if r.Names, err = cleanNames(r.Names); err != nil {
+		return OpenedPort{}, err
+	}
 	hasOwnWay := l.tls.Used() || l.proxied || l.insecure
 	needsWay := !hasOwnWay && r.Port != PortCMPP && !isLoopback(listen)
 	addsTLS := needsWay && !r.Insecure
 	if err := l.checkFlags(r, addsTLS || l.tls.Used()); err != nil {
 		return OpenedPort{}, err
 	}
-	opened := OpenedPort{Key: l.section + ".listen", Listen: listen, WasPlain: l.listen != "" && !l.tls.Used(),
+	opened := OpenedPort{Key: l.section + ".listen", Listen: listen, Names: r.Names, WasPlain: l.listen != "" && !l.tls.Used(),
 		Loopback: isLoopback(listen), Proxied: l.proxied, Insecure: l.insecure || r.Insecure}
 	if listen != l.listen {
 		c.Set(opened.Key, listen)
@@ -99,9 +104,39 @@ func (c *Change) OpenPort(r PortRequest) (OpenedPort, error) {
 	}
 	if l.tls.Used() {
 		opened.CertFile = c.Path(l.tls.CertFile)
-		opened.NewCertificate, err = c.provideCertificate(l.tls, r, listen)
+		c.NewCertificate, err = c.provideCertificate(l.tls, r, listen)
+	}
+	opened.Renewed = c.NewCertificate && l.listen != "" && !addsTLS
+	if opened.Renewed {
+		c.renewed = []string{l.tls.CertFile, l.tls.KeyFile}
 	}
 	return opened, err
+}
+
+// cleanNames returns the values of --name as a certificate needs them.
+func cleanNames(typed []string) (names []string, err error) {
+	for _, name := range typed {
+		name = strings.TrimSuffix(strings.TrimSpace(textfile.Fold(name)), ".")
+		if address := strings.Trim(name, "[]"); net.ParseIP(address) != nil {
+			name = address
+		}
+		if !isHost(name) {
+			return nil, textfile.Errorf("--name must be a host name or an IP address, such as sms.example.com, without a port")
+		}
+		names = append(names, name)
+	}
+	return names, nil
+}
+
+var (
+	hostName       = regexp.MustCompile(`^(\w([\w-]{0,61}\w)?(\.|$))+$`)
+	endsWithNumber = regexp.MustCompile(`(^|\.)\d+\.?$`) // a mistyped IP address
+)
+
+// isHost is stricter than [configs.IsHost], which must accept what existing configurations have.
+func isHost(host string) bool {
+	isName := configs.IsHost(host) && hostName.MatchString(host) && !endsWithNumber.MatchString(host)
+	return isName || net.ParseIP(host) != nil
 }
 
 // address completes the operator's address. A missing port stays as it is. A missing host also stays,
@@ -122,7 +157,7 @@ func (l listener) address(typed string) (string, error) {
 		oldPort = l.usualPort
 	}
 	number, err := strconv.ParseUint(cmp.Or(port, oldPort), 10, 16)
-	if err != nil || number == 0 || host != "" && !configs.IsHost(host) {
+	if err != nil || number == 0 || host != "" && !isHost(host) {
 		return "", textfile.Errorf("ADDRESS must be a port, a host or both, such as 0.0.0.0:%s", l.usualPort)
 	}
 	return net.JoinHostPort(cmp.Or(host, oldHost), strconv.FormatUint(number, 10)), nil
@@ -131,8 +166,6 @@ func (l listener) address(typed string) (string, error) {
 // checkFlags refuses a flag that contradicts the settings, or that would have no effect.
 func (l listener) checkFlags(r PortRequest, usesTLS bool) error {
 	switch {
-	case slices.ContainsFunc(r.Names, func(name string) bool { return !configs.IsHost(name) }):
-		return textfile.Errorf("--name must be a host name or an IP address, such as sms.example.com, without a port")
 	case r.Insecure && l.tls.Used():
 		return textfile.Errorf("--insecure contradicts %s, which this command never changes", l.section+".tls")
 	case r.Insecure && l.proxied && !l.insecure:

@@ -48,6 +48,13 @@ func TestOpenPort(t *testing.T) {
 		{"", nil, api("https://host/"), "ADDRESS must be"},
 		{"", nil, api("2775"), "is taken by smpp.listen"},
 		{"", nil, api("", "host:443"), "--name must be"},
+		{"", nil, api("", "10.0.0.256"), "--name must be"},
+		{"", nil, api("", "a..b"), "--name must be"},
+		{"", nil, api("", "a-.b"), "--name must be"},
+		{"", nil, api("", "[a.b]"), "--name must be"},
+		{"", nil, api("", "[fd00::9]:443"), "--name must be"},
+		{"", nil, api("", "[fd00::9]", "10.0.0.255", "1.my_host-2", "sms"), "0.0.0.0:8775 tls"},
+		{"", nil, api("10.0.0.256"), "ADDRESS must be"},
 		{"", nil, api("127.0.0.1", "sms.example"), "stays without TLS"},
 		{"", nil, insecure, "0.0.0.0:8775 insecure [smppbridged.yaml]"},
 		{"", nil, PortRequest{Port: PortCMPP}, "0.0.0.0:7890 plain [smppbridged.yaml]"},
@@ -97,11 +104,11 @@ func describePort(c *Change, port string) string {
 }
 
 func TestTheCertificateNamesThisMachine(t *testing.T) {
-	c := must(openPort(t, "http: {names: [old.example]}", nil, PortRequest{Port: PortConsole, Address: "host.example", Names: []string{"new.example", "203.0.113.7"}}))
+	c := must(openPort(t, "http: {names: [old.example]}", nil, PortRequest{Port: PortConsole, Address: "host.example", Names: []string{"new.example.", "203.0.113.7", "[fd00::9]"}}))
 	if err := c.Write(); err != nil {
 		t.Fatal(err)
 	}
-	hosts := []string{"localhost", "127.0.0.1", "old.example", "host.example", "new.example", "203.0.113.7"}
+	hosts := []string{"localhost", "127.0.0.1", "old.example", "host.example", "new.example", "203.0.113.7", "fd00::9"}
 	for _, addr := range must(net.InterfaceAddrs()) {
 		if ip := addr.(*net.IPNet).IP; ip.IsGlobalUnicast() {
 			hosts = append(hosts, ip.String())
