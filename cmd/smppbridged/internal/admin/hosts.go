@@ -36,7 +36,8 @@ func GuardHosts(cfg configs.HTTP, h, otherSite http.Handler) http.Handler {
 		if !open && !access.OnSocket(r) && !slices.ContainsFunc(names, func(name string) bool { return isOwnHost(r.Host, name) }) {
 			// Without the address, the command would open a loopback port to other hosts.
 			adminapi.WriteError(w, adminapi.Refuse(http.StatusMisdirectedRequest,
-				"%q is not a name of this listener: use its IP address, or add the name to http.names with: sudo smppctl config open console %s --name HOST",
+				"%q is not a name of this listener: use its IP address, or set this name in http.listen or http.names. "+
+					"This command adds it, and also requires logins: sudo smppctl config open console %s --name HOST",
 				r.Host, cfg.Listen))
 			return
 		}

@@ -131,9 +131,7 @@ func Run(ctx context.Context, o Options) []Finding {
 	if !d.checkConfiguration() {
 		return d.findings
 	}
-	if process, err := nodeprocess.Find(ctx, d.adminClient().Socket); err == nil {
-		process.CompleteNetwork()
-	}
+	d.useNodeNetwork(ctx)
 	endpoints := append(d.checkPolicy(), o.Endpoints...)
 	d.checkServiceState()
 	d.checkNode(ctx)
@@ -164,6 +162,13 @@ func Run(ctx context.Context, o Options) []Finding {
 		d.checkEndpoints(ctx, endpoints, keys)
 	}
 	return d.findings
+}
+
+// useNodeNetwork takes the proxy and CA variables that the caller has not set from the running node.
+func (d *doctor) useNodeNetwork(ctx context.Context) {
+	if process, err := nodeprocess.Find(ctx, d.adminClient().Socket); err == nil {
+		process.CompleteNetwork()
+	}
 }
 
 // checkBackup reports the last backup. Having none is no fault, because a site may make its own.

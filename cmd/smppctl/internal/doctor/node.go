@@ -23,6 +23,7 @@ func Open(ctx context.Context, o Options) *Node {
 	d := &doctor{Options: o}
 	n := &Node{d: d}
 	if d.checkConfiguration() {
+		d.useNodeNetwork(ctx)
 		d.checkPolicy()
 		d.checkNode(ctx)
 		d.comparePolicy(ctx)

@@ -55,10 +55,16 @@ func (p Process) UseNetwork() {
 	}
 }
 
-// CompleteNetwork is like UseNetwork, but keeps each variable that this process has set.
+// CompleteNetwork is like UseNetwork, but keeps each variable that this process has in either spelling.
 func (p Process) CompleteNetwork() {
+	own := map[string]bool{}
 	for _, name := range networkVariables {
-		if _, isSet := os.LookupEnv(name); !isSet && p.Env[name] != "" {
+		if _, isSet := os.LookupEnv(name); isSet {
+			own[strings.ToUpper(name)] = true
+		}
+	}
+	for _, name := range networkVariables {
+		if !own[strings.ToUpper(name)] && p.Env[name] != "" {
 			_ = os.Setenv(name, p.Env[name]) // A value from an environment is always valid.
 		}
 	}
