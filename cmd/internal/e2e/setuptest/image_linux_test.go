@@ -124,14 +124,13 @@ func TestImage(t *testing.T) {
 	s.docker("", backup.Replace(manual(`run .* smppctl backup`))).exits(0)
 	s.shell("ls backup/state-* backup/journal/*.db backup/config.tar").exits(0)
 
-	// The simulator does not know the new key, so its refusal shows that the node uses that key.
-	changeKey := regexp.MustCompile(`(?m)^sudo (install .*)`).FindStringSubmatch(page)[1]
-	s.shell("printf 'new-key\\nnew-secret\\n' >AccessKey.csv && " + changeKey).exits(0)
-	s.eventually("the new key", func() bool {
-		s.send("127.0.0.1:2775", password, "13800130003").wait()
-		logs := s.docker("", "logs sms").exits(0)
-		return strings.Contains(logs.out.String(), "InvalidAccessKeyId")
-	})
+	// The simulator knows one key, so the replacement is that key in another file format.
+	replaceKey := manual(`exec .* accesskey replace`)
+	s.docker("new-key\nnew-secret\n", replaceKey).exits(1).says(`InvalidAccessKeyId`)
+	s.docker("access_key_id: sim-key\naccess_key_secret: sim-secret\n", replaceKey).exits(0).says(`runs with these files`)
+	s.shell("grep -q access_key_secret: " + volume + "/access_key").exits(0)
+	s.send("127.0.0.1:2775", password, "13800130003").exits(0)
+	s.eventually("the SMS after the replacement", func() bool { return s.smsCount("13800130003") == 1 })
 	if first, second := s.smsCount("13800130001"), s.smsCount("13800130002"); first != 1 || second != 1 {
 		t.Errorf("the messages were sent %d and %d times, want once each", first, second)
 	}

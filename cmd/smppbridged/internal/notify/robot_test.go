@@ -90,7 +90,7 @@ func TestPost(t *testing.T) {
 		strings.Repeat(" ", 4096) + server.URL + wecom: "4096",
 		"ftp://127.0.0.1" + ding:                       "https://",
 		"http://127.0.0.1:port" + ding:                 "not a URL",
-		"":                                             "must have the robot's URL",
+		"":                                             "must be the robot's URL",
 	} {
 		file := filepath.Join(t.TempDir(), "robot")
 		if err := os.WriteFile(file, []byte(content), 0o600); err != nil {
