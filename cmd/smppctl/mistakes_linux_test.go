@@ -3,6 +3,8 @@ package main
 import (
 	"strings"
 	"testing"
+
+	"smppbridge/cmd/internal/daemontest"
 )
 
 func TestErrorsAreRewordedOnlyOnATerminal(t *testing.T) {
@@ -57,7 +59,8 @@ func TestResumeAllSaysIfNothingWasPaused(t *testing.T) {
 
 func TestNodeCommandsAreChineseOnlyOnATerminal(t *testing.T) {
 	t.Parallel()
-	n := startDevNode(t)
+	// A drain closes the ports, and another connection could take an ephemeral one before the undrain.
+	n := startDevNode(t, "--smpp", daemontest.FreeAddr(t), "--api", daemontest.FreeAddr(t))
 	for _, c := range []struct{ args, onTerminal, inPipe string }{
 		{"loglevel warn", "日志级别为 warn，将于", "logs at level warn until"},
 		{"journal", "等待导入", "wait for the import"},

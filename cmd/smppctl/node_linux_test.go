@@ -85,7 +85,7 @@ func startDevNode(t *testing.T, flags ...string) *devNode {
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 	t.Cleanup(cancel)
 	n := &devNode{t: t, dataDir: t.TempDir() + "/data", addrs: map[string]string{}}
-	d := daemontest.RunDev(t, append(flags, "--data", n.dataDir, "--api", "127.0.0.1:0")...)
+	d := daemontest.RunDev(t, append([]string{"--data", n.dataDir, "--api", "127.0.0.1:0"}, flags...)...)
 	for _, label := range []string{"SMPP", "HTTP", "API", "simulator", "CMPP"} {
 		n.addrs[label] = d.Addr(label)
 	}
