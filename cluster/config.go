@@ -167,8 +167,8 @@ type Config struct {
 	Listener net.Listener
 	Dial     func(addr string, timeout time.Duration) (net.Conn, error)
 
-	// SyncDelay simulates a slow disk in tests. It is added to each sync of the Raft log's entries
-	// and of the state file.
+	// SyncDelay simulates a slow disk in tests. It is added to each sync of the Raft log's entries,
+	// of the state file, and of a disk test.
 	SyncDelay time.Duration
 
 	// lateElectionWait is how long a transfer can still succeed after Raft has given it up. A successor

@@ -12,6 +12,8 @@ import (
 const (
 	stepCommit = "commit" // applied entries are not in the state file yet
 
+	stepDiskTest = "disk test" // the node is about to sync one byte for a slow leader
+
 	stepPartReceived = "part received" // part of a snapshot is written
 	stepReceived     = "received"      // the whole snapshot is written, but not synced
 	stepSynced       = "synced"        // the snapshot is synced
@@ -28,7 +30,7 @@ const (
 func delaySyncs(delay time.Duration) func(place string) {
 	return func(place string) {
 		switch place {
-		case raftlog.BeforeAppend:
+		case raftlog.BeforeAppend, stepDiskTest:
 			time.Sleep(delay)
 		case stepCommit: // bbolt syncs the data pages, and then the meta page.
 			time.Sleep(2 * delay)

@@ -38,6 +38,7 @@
 //   - leadership.go: the start and end of a leader's term (Lead)
 //   - verify_leader.go: confirming that this node still leads
 //   - transfer.go: choosing the next leader
+//   - slow_disk.go: handing over when the leader's disk hangs or is slow
 //   - leader_tasks.go, disk.go, reap.go, upgrade.go, verify.go: the leader's periodic tasks
 //   - reach.go, reach_leader.go, reach_explain.go: detecting and handling a node that others
 //     cannot connect to

@@ -61,3 +61,25 @@ func (n *Node) Heartbeat(id, addr string, later uint64) (accepted bool, err erro
 	err = n.trans.AppendEntries(raft.ServerID(id), raft.ServerAddress(addr), &req, &resp)
 	return resp.Success, err
 }
+
+// BeforeDiskWrite makes the node call f before it writes to one of its files. The argument is
+// LogWrite, StableWrite, StateWrite or DiskTest.
+func (c *Config) BeforeDiskWrite(f func(kind string)) {
+	c.step = func(place string) {
+		switch place {
+		case LogWrite, StableWrite, StateWrite, DiskTest:
+			f(place)
+		}
+	}
+}
+
+// These are the kinds of write that BeforeDiskWrite reports.
+const (
+	LogWrite    = raftlog.BeforeAppend
+	StableWrite = "stable"
+	StateWrite  = stepCommit
+	DiskTest    = stepDiskTest
+)
+
+// SubjectDiskDelay is the request that makes a node test its disk.
+const SubjectDiskDelay = subjectDiskDelay

@@ -254,6 +254,7 @@ func (l *knownLeader) whileLeads(ctx context.Context, id string) (context.Contex
 
 // watchLeaders keeps n.known up to date until stop is closed. Raft drops a notification if
 // another is still pending. This is harmless, because the loop always reads the current leader.
+// It also does so periodically, because a slow node may learn of the leader from a status poll.
 func (n *Node) watchLeaders(stop <-chan struct{}) {
 	notices := make(chan raft.Observation, 1)
 	o := raft.NewObserver(notices, false, func(o *raft.Observation) bool {
@@ -262,10 +263,13 @@ func (n *Node) watchLeaders(stop <-chan struct{}) {
 	})
 	n.raft.RegisterObserver(o)
 	defer n.raft.DeregisterObserver(o)
+	tick := time.NewTicker(n.cfg.PulseInterval)
+	defer tick.Stop()
 	for {
 		n.known.set(n.LeaderID())
 		select {
 		case <-notices:
+		case <-tick.C:
 		case <-stop:
 			return
 		}

@@ -19,10 +19,16 @@ import (
 type leaderTerm struct {
 	ready chan struct{} // closed when this node has applied all commands of earlier leaders
 	ended chan struct{} // closed when this node has lost leadership
+	// abandoned is closed abandonAfter later. Proposers then stop waiting for Raft's answers.
+	abandoned chan struct{}
 
 	failed    failedTransfers
 	transfers atomic.Int64 // how many transfers this term has begun, or is asking Raft for
 }
+
+// abandonAfter is how long Raft gets to answer the proposals of a term that has ended. It answers at
+// once, unless the disk hangs.
+const abandonAfter = 2 * time.Second
 
 // awaitReady returns when the term is ready. Its error wraps ErrNotLeader if the term has ended, or if r is nil.
 func (r *leaderTerm) awaitReady(ctx context.Context) error {
@@ -54,12 +60,13 @@ func newLeadership() *leadership { return &leadership{changed: make(chan struct{
 func (l *leadership) set(leading bool) *leaderTerm {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.term != nil {
-		close(l.term.ended)
+	if old := l.term; old != nil {
+		close(old.ended)
+		time.AfterFunc(abandonAfter, func() { close(old.abandoned) })
 		l.term = nil
 	}
 	if leading {
-		l.term = &leaderTerm{ready: make(chan struct{}), ended: make(chan struct{})}
+		l.term = &leaderTerm{ready: make(chan struct{}), ended: make(chan struct{}), abandoned: make(chan struct{})}
 		l.gained++
 	}
 	close(l.changed)
@@ -218,18 +225,32 @@ func (n *Node) watchLeadership(notices <-chan bool, stop <-chan struct{}) {
 	var wg sync.WaitGroup
 	defer wg.Wait()
 	defer n.lead.set(false)
+	tick := time.NewTicker(n.cfg.PulseInterval)
+	defer tick.Stop()
 	for {
 		select {
 		case leading := <-notices:
-			r := n.lead.set(leading)
-			if r == nil {
-				n.log.Info("leadership lost", "node", n.cfg.NodeID)
+			if !leading {
+				n.endTerm()
 				continue
 			}
+			r := n.lead.set(true)
 			wg.Go(func() { n.establish(r) })
+		case <-tick.C:
+			if n.isDeposedButBlocked() {
+				n.endTerm()
+			}
 		case <-stop:
 			return
 		}
+	}
+}
+
+// endTerm ends this node's term as leader, unless it has already ended.
+func (n *Node) endTerm() {
+	if n.lead.current() != nil {
+		n.lead.set(false)
+		n.log.Info("leadership lost", "node", n.cfg.NodeID)
 	}
 }
 

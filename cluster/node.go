@@ -57,8 +57,9 @@ type Node struct {
 	// stopRaft shuts Raft down once. The returned future waits for Raft's goroutines.
 	stopRaft func() raft.Future
 
-	diskFree   atomic.Int64
-	diskYields atomic.Uint64
+	diskFree    atomic.Int64
+	diskYields  atomic.Uint64
+	testingDisk atomic.Bool // whether answerDiskDelay is running
 	*membership
 }
 
@@ -215,6 +216,7 @@ func (n *Node) run(notices <-chan bool) {
 	n.mesh.Handle(subjectReach, n.reach.answer)
 	n.mesh.Handle(subjectSeen, n.reach.answerSeen)
 	n.mesh.Handle(subjectLeave, n.answerLeave)
+	n.mesh.Handle(subjectDiskDelay, n.answerDiskDelay)
 	ctx, cancel := context.WithCancel(context.Background())
 	n.wg.Go(func() { <-n.stop; cancel() })
 	n.dataGuard.start(ctx)
@@ -228,6 +230,7 @@ func (n *Node) run(notices <-chan bool) {
 	n.wg.Go(func() { n.compactLoop(n.stop) })
 	n.wg.Go(func() { n.fsm.commitLoop(n.stop) })
 	n.wg.Go(func() { n.watchDisk(n.stop) })
+	n.wg.Go(func() { n.guardDiskDelay(ctx) })
 	n.wg.Go(func() { n.pollLoop(n.stop) })
 	n.wg.Go(func() {
 		select {
@@ -263,13 +266,17 @@ func (n *Node) IsLeader() bool { return n.lead.current() != nil }
 // LeaderID returns the id of the leader, or "" if this node knows of no leader.
 func (n *Node) LeaderID() string {
 	_, id := n.raft.LeaderWithID()
+	if id == "" && n.isSlow() { // Raft learns of a new leader only after it has stored that leader's term.
+		return n.reportedLeader()
+	}
 	return string(id)
 }
 
 // Addr returns the address of the node's cluster port.
 func (n *Node) Addr() string { return string(n.trans.LocalAddr()) }
 
-// stuckAfter is how long a proposal may wait before Ready returns an error.
+// stuckAfter is how long a leader may be slow before it tries to hand over, and how long its
+// proposals may wait before Ready returns an error.
 const stuckAfter = 5 * time.Second
 
 // Ready returns nil if the node could accept a message now, or an error that says why not.
@@ -286,12 +293,12 @@ func (n *Node) Ready() error {
 	if n.diskLow() {
 		return ErrDiskFull
 	}
-	if waited := n.queue.stuck(); waited > stuckAfter {
-		return phrasef("a proposal has waited %v", waited.Round(time.Millisecond))
-	}
 	r := n.lead.current()
 	if r == nil {
 		return n.whyNotFollowing()
+	}
+	if waited := n.queue.stuck(); waited > stuckAfter {
+		return phrasef("a proposal has waited %v", waited.Round(time.Millisecond))
 	}
 	select {
 	case <-r.ready:

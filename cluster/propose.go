@@ -107,6 +107,8 @@ func (n *Node) proposeHere(ctx context.Context, r *leaderTerm, encoded []byte, h
 		err = ctx.Err()
 	case <-n.fault.Done(): // after a fatal error, Raft may never answer
 		err = n.fault.Get()
+	case <-r.abandoned:
+		err = ErrNotLeader
 	}
 	if n.queue.withdraw(p) {
 		return nil, notProposed(err)

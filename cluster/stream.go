@@ -27,6 +27,7 @@ type stream struct {
 
 	mu          sync.Mutex    // guards the fields below
 	commitTime  time.Duration // the usual duration of a commit
+	lastCommit  time.Duration // the duration of the last commit
 	commitBegan time.Time     // zero unless a commit is running
 	inCommits   time.Duration // the total duration of all commits
 	accepts     int           // consecutive Accept commands, at most streamAccepts
@@ -75,8 +76,15 @@ func (s *stream) endCommit() {
 	defer s.mu.Unlock()
 	took := time.Since(s.commitBegan)
 	s.commitTime = min(took, s.commitTime*5/4+time.Millisecond)
+	s.lastCommit = took
 	s.inCommits += took
 	s.commitBegan = time.Time{}
+}
+
+func (s *stream) lastCommitTime() time.Duration {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.lastCommit
 }
 
 // hasPaused reports whether the next Accept command is overdue. The caller must hold s.mu.

@@ -107,7 +107,7 @@ func (n *Node) syncOnce(ctx context.Context, seen leaderView) error {
 	case seen.leader == "" || seen.leader == n.cfg.NodeID:
 		return ErrNotLeader
 	default:
-		index, err = n.askNumber(ctx, seen.leader, subjectIndex)
+		index, err = n.askLeader(ctx, seen.leader, subjectIndex)
 	}
 	if err != nil {
 		return err
@@ -118,17 +118,21 @@ func (n *Node) syncOnce(ctx context.Context, seen leaderView) error {
 	})
 }
 
-// askNumber sends a request to the leader and decodes the answer as a number. It gives up if
-// the leader changes.
-func (n *Node) askNumber(ctx context.Context, leader, subject string) (uint64, error) {
+// askLeader is like askNumber, but gives up if the leader changes.
+func (n *Node) askLeader(ctx context.Context, leader, subject string) (uint64, error) {
 	ctx, cancel := n.known.whileLeads(ctx, leader)
 	defer cancel()
-	answer, err := n.mesh.Ask(ctx, leader, subject, nil)
+	return n.askNumber(ctx, leader, subject)
+}
+
+// askNumber sends a request to a node and decodes the answer as a number.
+func (n *Node) askNumber(ctx context.Context, id, subject string) (uint64, error) {
+	answer, err := n.mesh.Ask(ctx, id, subject, nil)
 	if err != nil {
 		return 0, err
 	}
 	if len(answer) != 8 {
-		return 0, fmt.Errorf("the answer of node %s has %d bytes instead of 8", leader, len(answer))
+		return 0, fmt.Errorf("the answer of node %s has %d bytes instead of 8", id, len(answer))
 	}
 	return binary.BigEndian.Uint64(answer), nil
 }
@@ -292,7 +296,7 @@ func (n *Node) touch(ctx context.Context, seen leaderView) error {
 	case seen.leader == "" || seen.leader == n.cfg.NodeID:
 		return ErrNotLeader
 	default:
-		age, err := n.askNumber(ctx, seen.leader, subjectLease)
+		age, err := n.askLeader(ctx, seen.leader, subjectLease)
 		if err != nil {
 			return err
 		}

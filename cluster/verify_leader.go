@@ -83,14 +83,11 @@ func (n *Node) leadingTerm() uint64 {
 }
 
 func (n *Node) askTerm(ctx context.Context, id string, term uint64) error {
-	answer, err := n.mesh.Ask(ctx, id, subjectTerm, nil)
+	got, err := n.askNumber(ctx, id, subjectTerm)
 	if err != nil {
 		return err
 	}
-	if len(answer) != 8 {
-		return fmt.Errorf("the answer of node %s has %d bytes instead of 8", id, len(answer))
-	}
-	if got := binary.BigEndian.Uint64(answer); got != term {
+	if got != term {
 		return fmt.Errorf("node %s is in term %d, not %d", id, got, term)
 	}
 	return nil

@@ -1,0 +1,153 @@
+package cluster
+
+import (
+	"context"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"sync"
+	"time"
+
+	"github.com/hashicorp/raft"
+)
+
+// Raft's heartbeats need no disk, so the followers never replace a leader whose disk hangs or is
+// slow. That leader must hand over by itself. README.md has the rules and their reasons.
+
+// subjectDiskDelay is the request type that makes a node test its disk. The answer is a duration.
+const subjectDiskDelay = "disk-delay"
+
+const (
+	slowDiskDelay     = 250 * time.Millisecond // the least delay of a slow node
+	diskTestTimeout   = time.Second            // how long the leader waits for the voters' tests
+	fasterDiskFactor  = 4                      // a faster voter's delay is below the leader's by more than this factor
+	diskHandoverPause = 10 * time.Minute       // the least time between two such handovers of one node
+)
+
+var errDiskTestRuns = errors.New("an earlier test of the disk has not finished")
+
+// diskDelay returns the usual duration of a sync, or the age of an unfinished write if that is longer.
+func (n *Node) diskDelay() time.Duration {
+	return max(n.wal.Figures().SyncTime, n.wal.Stuck(), n.fsm.stuck())
+}
+
+func (n *Node) isSlow() bool { return n.diskDelay() >= slowDiskDelay }
+
+// guardDiskDelay hands over whenever this node has been a slow leader for stuckAfter. It runs until
+// ctx ends. It is not a leaderTask, because those tasks wait for the disk.
+func (n *Node) guardDiskDelay(ctx context.Context) {
+	var slowFor time.Duration // the sum of the intervals of consecutive slow checks
+	for pause(ctx, n.cfg.PulseInterval) {
+		r := n.lead.current()
+		if r == nil || !n.isSlow() {
+			slowFor = 0
+			continue
+		}
+		slowFor += n.cfg.PulseInterval
+		if slowFor <= stuckAfter {
+			continue
+		}
+		slowFor = 0
+		if n.yieldToFasterDisk(ctx, r) {
+			pause(ctx, diskHandoverPause)
+		}
+	}
+}
+
+// yieldToFasterDisk hands the term r over if the faster voters can commit without this node. It
+// reports whether it has done so.
+func (n *Node) yieldToFasterDisk(ctx context.Context, r *leaderTerm) bool {
+	voters, quorum := n.otherVoters()
+	if len(voters) < quorum {
+		return false
+	}
+	delays := n.askDiskDelays(ctx, voters)
+	// The own delay is read after the answers, because a stall of shared storage may just have ended.
+	own := n.diskDelay()
+	var faster []string
+	for _, s := range voters {
+		delay, answered := delays[s.ID]
+		if answered && delay < own/fasterDiskFactor {
+			faster = append(faster, string(s.ID))
+		}
+	}
+	if own < slowDiskDelay || len(faster) < quorum || n.lead.current() != r {
+		return false
+	}
+	n.log.Warn("handing over leadership because this node's disk is slow", "node", n.cfg.NodeID, "delay", own.Round(time.Millisecond))
+	for _, id := range faster {
+		err := n.yieldTo(r, id)
+		// Raft reports a timeout if this node cannot store the successor's term in time.
+		if n.raft.State() != raft.Leader {
+			return true
+		}
+		n.log.Warn("leadership not handed over", "to", id, "err", err)
+	}
+	return false
+}
+
+// askDiskDelays returns the delay of each voter that has tested its disk in time. A node of a
+// release before 0.17.0 refuses the request.
+func (n *Node) askDiskDelays(ctx context.Context, voters []raft.Server) map[raft.ServerID]time.Duration {
+	ctx, cancel := context.WithTimeout(ctx, diskTestTimeout)
+	defer cancel()
+	var mu sync.Mutex
+	delays := make(map[raft.ServerID]time.Duration) // guarded by mu
+	var wg sync.WaitGroup
+	for _, s := range voters {
+		wg.Go(func() {
+			delay, err := n.askNumber(ctx, string(s.ID), subjectDiskDelay)
+			if err != nil {
+				return
+			}
+			mu.Lock()
+			defer mu.Unlock()
+			delays[s.ID] = time.Duration(delay)
+		})
+	}
+	wg.Wait()
+	return delays
+}
+
+// answerDiskDelay is the handler of subjectDiskDelay. It syncs one byte, because an idle node cannot
+// know that its disk hangs. It also counts the last commit of the state file, because a node that
+// is between two long commits would otherwise look fast.
+func (n *Node) answerDiskDelay(context.Context, string, []byte) ([]byte, error) {
+	if !n.testingDisk.CompareAndSwap(false, true) {
+		return nil, errDiskTestRuns
+	}
+	defer n.testingDisk.Store(false)
+	began := time.Now()
+	n.cfg.step(stepDiskTest)
+	if _, err := n.lock.WriteAt([]byte{'\n'}, 0); err != nil {
+		return nil, fmt.Errorf("test the disk: %w", err)
+	}
+	if err := n.lock.Sync(); err != nil {
+		return nil, fmt.Errorf("test the disk: %w", err)
+	}
+	delay := max(time.Since(began), n.diskDelay(), n.fsm.stream.lastCommitTime())
+	return binary.BigEndian.AppendUint64(nil, uint64(delay)), nil
+}
+
+// isDeposedButBlocked reports whether Raft has lost the leadership, but may not say so for a long
+// time. It notifies the node only after it has stored the successor's term and its own vote.
+func (n *Node) isDeposedButBlocked() bool {
+	return n.lead.current() != nil && n.raft.State() != raft.Leader && n.isSlow()
+}
+
+// reportedLeader returns the other member whose recent status says that it leads, or "". If several
+// say so, the member that has applied the most entries has the latest term.
+func (n *Node) reportedLeader() string {
+	var leader string
+	var applied uint64
+	others, _ := n.otherVoters()
+	for _, s := range others {
+		p := n.peers.get(string(s.ID))
+		leads := p.status.leads && p.heardWithin(n.statusMaxAge())
+		if leads && p.status.applied >= applied {
+			leader = string(s.ID)
+			applied = p.status.applied
+		}
+	}
+	return leader
+}

@@ -1,0 +1,329 @@
+package cluster_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"smppbridge/cluster"
+	"smppbridge/cluster/clustertest"
+	"smppbridge/cluster/testdata/faketime"
+	"smppbridge/store"
+)
+
+// hangs is a duration of a sync that outlasts every test.
+const hangs = 24 * time.Hour
+
+// A fakeDisk delays the writes of a node.
+type fakeDisk struct {
+	mu      sync.Mutex
+	sync    time.Duration // guarded by mu
+	only    []string      // the kinds of write that are delayed, or nil for all; guarded by mu
+	changed chan struct{} // ends the running delays when closed; guarded by mu
+}
+
+// slow sets the duration of each sync.
+func (d *fakeDisk) slow(sync time.Duration, only ...string) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if d.changed != nil {
+		close(d.changed)
+	}
+	d.sync, d.only, d.changed = sync, only, make(chan struct{})
+}
+
+func (d *fakeDisk) write(kind string) {
+	d.mu.Lock()
+	delay, only, changed := d.sync, d.only, d.changed
+	d.mu.Unlock()
+	if delay == 0 || only != nil && !slices.Contains(only, kind) {
+		return
+	}
+	if kind == cluster.StableWrite || kind == cluster.StateWrite { // bbolt syncs twice.
+		delay *= 2
+	}
+	select {
+	case <-time.After(delay):
+	case <-changed:
+	}
+}
+
+// A diskSite is a cluster with the daemon's timeouts, in which n1 leads.
+type diskSite struct {
+	*clustertest.Cluster
+	t     *testing.T
+	disks []fakeDisk
+
+	clients sync.WaitGroup
+	ctx     context.Context
+	stop    context.CancelFunc
+}
+
+func newDiskSite(t *testing.T, nodes int) *diskSite {
+	s := &diskSite{t: t, disks: make([]fakeDisk, nodes)}
+	s.Cluster = clustertest.New(t, nodes, func(cfg *cluster.Config) {
+		cfg.BeforeDiskWrite(s.disks[cfg.NodeID[1]-'1'].write)
+	})
+	if err := s.Node(0).StartElection(); err != nil {
+		t.Fatal(err)
+	}
+	awaitVersion(t, s.Store(0), store.Version)
+	awaitHeard(t, s.Node(0))
+	s.ctx, s.stop = context.WithCancel(t.Context())
+	t.Cleanup(s.heal)
+	return s
+}
+
+// heal makes all disks fast, and stops the clients.
+func (s *diskSite) heal() {
+	s.stop()
+	s.slowAll(0)
+	s.clients.Wait()
+}
+
+func (s *diskSite) slowAll(sync time.Duration, only ...string) {
+	for i := range s.disks {
+		s.disks[i].slow(sync, only...)
+	}
+}
+
+// elections returns how many elections the running nodes have won since n1's first one.
+func (s *diskSite) elections() (count uint64) {
+	for i := range s.disks {
+		if n := s.Node(i); n != nil {
+			count += n.Figures().Reigns
+		}
+	}
+	return count - 1
+}
+
+// A codeClient proposes one message after another on one node. It sets no timeout.
+type codeClient struct {
+	accepted atomic.Uint64
+	wait     atomic.Int64 // how long the last accepted message took
+}
+
+func (s *diskSite) startClient(node int) *codeClient {
+	c, n := &codeClient{}, s.Node(node)
+	s.clients.Go(func() {
+		began := time.Now()
+		for s.ctx.Err() == nil {
+			seq := c.accepted.Load() + 1
+			_, err := n.Propose(s.ctx, acceptCommand(n.ID(), seq, fmt.Sprint(n.ID(), " message ", seq)))
+			if err == nil {
+				c.wait.Store(int64(time.Since(began)))
+				c.accepted.Store(seq)
+			}
+			time.Sleep(300 * time.Millisecond)
+			if err == nil {
+				began = time.Now()
+			}
+		}
+	})
+	return c
+}
+
+func TestSlowLeaderHandsOver(t *testing.T) {
+	for name, tt := range map[string]struct {
+		nodes int
+		sync  time.Duration
+		only  []string
+	}{
+		"frozen":               {3, hangs, nil},
+		"the log hangs":        {3, hangs, []string{cluster.LogWrite}},
+		"the state file hangs": {3, hangs, []string{cluster.StateWrite}},
+		"0.3 s per sync":       {3, 300 * time.Millisecond, nil},
+		"4 s per sync":         {3, 4 * time.Second, nil},
+		"five voters":          {5, hangs, nil},
+	} {
+		faketime.Run(t, name, func(t *testing.T) {
+			s := newDiskSite(t, tt.nodes)
+			clients := []*codeClient{s.startClient(0), s.startClient(1)}
+			s.disks[0].slow(tt.sync, tt.only...)
+			time.Sleep(18 * time.Second)
+			for i, c := range clients {
+				before := c.accepted.Load()
+				time.Sleep(time.Second)
+				if c.accepted.Load() == before || c.wait.Load() > int64(100*time.Millisecond) {
+					t.Errorf("the client of n%d still waits; its last message took %v", i+1, time.Duration(c.wait.Load()))
+				}
+			}
+			old := s.Node(0)
+			if old.IsLeader() || old.LeaderID() != s.Node(1).LeaderID() || old.Ready() != nil {
+				t.Errorf("n1: IsLeader = %v, LeaderID = %q, Ready = %v; want a ready follower of %q",
+					old.IsLeader(), old.LeaderID(), old.Ready(), s.Node(1).LeaderID())
+			}
+			s.heal()
+			s.Agree()
+			if got := s.elections(); got != 1 {
+				t.Errorf("%d elections, want 1", got)
+			}
+			found := texts(t, s.Store(0))
+			for i, c := range clients {
+				for seq := range c.accepted.Load() {
+					if text := fmt.Sprint(s.Peer(i).ID, " message ", seq+1); found[text] != 1 {
+						t.Errorf("%q is stored %d times, want once", text, found[text])
+					}
+				}
+			}
+		})
+	}
+}
+
+func TestSlowLeaderStays(t *testing.T) {
+	const long = 15 * time.Second
+	refuse := func(context.Context, string, []byte) ([]byte, error) { return nil, errors.New("unknown subject") }
+	for name, tt := range map[string]struct {
+		nodes int
+		play  func(s *diskSite)
+	}{
+		"short freezes": {3, func(s *diskSite) {
+			for range 3 {
+				s.disks[0].slow(hangs)
+				time.Sleep(4 * time.Second)
+				s.disks[0].slow(0)
+				time.Sleep(2 * time.Second)
+			}
+		}},
+		"syncs below the threshold": {3, func(s *diskSite) {
+			s.disks[0].slow(240*time.Millisecond, cluster.LogWrite)
+			time.Sleep(long)
+		}},
+		"the others are only three times as fast": {3, func(s *diskSite) {
+			s.slowAll(100*time.Millisecond, cluster.DiskTest)
+			s.disks[0].slow(300*time.Millisecond, cluster.LogWrite, cluster.StableWrite)
+			time.Sleep(long)
+		}},
+		"shared storage is frozen": {3, func(s *diskSite) {
+			s.slowAll(hangs)
+			time.Sleep(long)
+		}},
+		"an idle follower is frozen too": {3, func(s *diskSite) {
+			s.disks[0].slow(hangs)
+			s.disks[2].slow(hangs, cluster.DiskTest)
+			time.Sleep(long)
+		}},
+		"a follower's log hangs too": {3, func(s *diskSite) {
+			s.disks[0].slow(hangs)
+			s.disks[2].slow(hangs, cluster.LogWrite)
+			time.Sleep(long)
+		}},
+		"the followers are between two long commits": {3, func(s *diskSite) {
+			s.slowAll(2*time.Second, cluster.StateWrite)
+			time.Sleep(time.Second)
+			s.disks[0].slow(hangs, cluster.LogWrite)
+			time.Sleep(10 * time.Second)
+		}},
+		"the stall ends during the followers' tests": {3, func(s *diskSite) {
+			s.disks[0].slow(hangs)
+			s.Node(2).Answer(cluster.SubjectDiskDelay, func(context.Context, string, []byte) ([]byte, error) {
+				s.disks[0].slow(0)
+				time.Sleep(100 * time.Millisecond)
+				return make([]byte, 8), nil
+			})
+			time.Sleep(long)
+		}},
+		"a follower runs an older release": {3, func(s *diskSite) {
+			s.Node(2).Answer(cluster.SubjectDiskDelay, refuse)
+			s.disks[0].slow(hangs)
+			time.Sleep(long)
+		}},
+		"one of three voters is down": {3, func(s *diskSite) {
+			s.Crash(2)
+			s.disks[0].slow(600 * time.Millisecond)
+			time.Sleep(long)
+		}},
+		"two of five voters are down": {5, func(s *diskSite) {
+			s.Crash(3)
+			s.Crash(4)
+			s.disks[0].slow(600 * time.Millisecond)
+			time.Sleep(long)
+		}},
+		"two voters": {2, func(s *diskSite) {
+			s.disks[0].slow(600 * time.Millisecond)
+			time.Sleep(long)
+		}},
+	} {
+		faketime.Run(t, name, func(t *testing.T) {
+			s := newDiskSite(t, tt.nodes)
+			s.startClient(1)
+			term := s.Node(1).Figures().Term
+			tt.play(s)
+			s.heal()
+			time.Sleep(2 * time.Second)
+			if got := s.Node(1).Figures().Term; got != term || !s.Node(0).IsLeader() {
+				t.Errorf("the term rose from %d to %d, want n1 to lead without an election", term, got)
+			}
+		})
+	}
+}
+
+// A successor with a bad AccessKey hands the leadership back.
+func TestSlowLeaderHandsOverOnceInTenMinutes(t *testing.T) {
+	faketime.Test(t, func(t *testing.T) {
+		s := newDiskSite(t, 3)
+		s.disks[0].slow(300 * time.Millisecond) // The periodic comparison of the states keeps it measured.
+		s.Eventually("the first handover", func() bool { return s.elections() == 1 })
+		began := time.Now()
+		s.disks[0].slow(0)
+		s.LeaderOf(0, 1, 2)
+		handTo(t, s.Node(1), "n1")
+		s.disks[0].slow(300 * time.Millisecond)
+		time.Sleep(time.Until(began.Add(9*time.Minute + 50*time.Second)))
+		if got := s.elections(); got != 2 {
+			t.Fatalf("%d elections within ten minutes, want 2", got)
+		}
+		s.Eventually("the second handover", func() bool { return s.elections() == 3 })
+	})
+}
+
+func TestFrozenFormerLeaderFollowsEachSuccessor(t *testing.T) {
+	faketime.Test(t, func(t *testing.T) {
+		s := newDiskSite(t, 5)
+		client := s.startClient(0)
+		s.disks[0].slow(hangs)
+		s.Eventually("the handover", func() bool { return s.elections() == 1 })
+		s.Crash(s.LeaderOf(0, 1, 2, 3, 4))
+		before := client.accepted.Load()
+		s.Eventually("the next leader to accept n1's messages", func() bool { return client.accepted.Load() > before+3 })
+	})
+}
+
+func TestSlowLeaderTriesTheNextFasterVoter(t *testing.T) {
+	faketime.Test(t, func(t *testing.T) {
+		s := newDiskSite(t, 5)
+		s.startClient(2)
+		s.disks[1].slow(hangs, cluster.StableWrite) // n2 passes the test, but cannot start an election.
+		s.disks[0].slow(hangs)
+		time.Sleep(12 * time.Second)
+		if !s.Node(2).IsLeader() {
+			t.Errorf("n3 follows %q, want it to lead", s.Node(2).LeaderID())
+		}
+	})
+}
+
+func TestHangingDiskTestIsNotRepeated(t *testing.T) {
+	faketime.Test(t, func(t *testing.T) {
+		s := newDiskSite(t, 2)
+		ask := func() error {
+			ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+			defer cancel()
+			_, err := s.Node(0).Ask(ctx, "n2", cluster.SubjectDiskDelay, nil)
+			return err
+		}
+		s.disks[1].slow(hangs)
+		if err := ask(); !errors.Is(err, context.DeadlineExceeded) {
+			t.Errorf("the first test = %v, want a timeout", err)
+		}
+		if err := ask(); err == nil || errors.Is(err, context.DeadlineExceeded) {
+			t.Errorf("the second test = %v, want an immediate error", err)
+		}
+		s.disks[1].slow(0)
+		s.Eventually("a test to succeed", func() bool { return ask() == nil })
+	})
+}
