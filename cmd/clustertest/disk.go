@@ -18,7 +18,7 @@ import (
 // diskSize is the size of a node's sparse disk image.
 const diskSize = 2 << 30
 
-// A disk is an ext4 image, mounted through a loop device. It can simulate a power loss.
+// A disk is an ext4 image, mounted through a loop device. It can be frozen, and can simulate a power loss.
 type disk struct {
 	image, dir string
 }
@@ -85,6 +85,39 @@ func (d *disk) powerOn(ctx context.Context) error {
 		return err
 	}
 	return d.mount(ctx)
+}
+
+// These are the ioctls FIFREEZE and FITHAW, which backup agents use.
+const (
+	freezeFS = 0xc0045877
+	thawFS   = 0xc0045878
+)
+
+// freeze blocks all writes until thaw is called.
+func (d *disk) freeze() (thaw func() error, err error) {
+	if err := d.checkMounted(); err != nil {
+		return nil, err
+	}
+	f, err := os.Open(d.dir)
+	if err != nil {
+		return nil, err
+	}
+	if err := unix.IoctlSetInt(int(f.Fd()), freezeFS, 0); err != nil {
+		return nil, errors.Join(fmt.Errorf("%w: FIFREEZE: %w", errUnsupportedHost, err), f.Close())
+	}
+	return func() error { return errors.Join(unix.IoctlSetInt(int(f.Fd()), thawFS, 0), f.Close()) }, nil
+}
+
+// checkMounted keeps freeze from stopping the host's own file system.
+func (d *disk) checkMounted() error {
+	var own, parent unix.Stat_t
+	if err := errors.Join(unix.Stat(d.dir, &own), unix.Stat(filepath.Dir(d.dir), &parent)); err != nil {
+		return err
+	}
+	if own.Dev == parent.Dev {
+		return fmt.Errorf("%s is not mounted", d.dir)
+	}
+	return nil
 }
 
 // checkPower verifies that powerOff keeps synced files and drops unsynced files. The power loss

@@ -104,10 +104,10 @@ func (r *round) play(ctx context.Context, s scene, load float64) (tally, error) 
 	r.traffic = startTraffic(ctx, c, r.book, s, load)
 	defer r.traffic.close()
 	err := r.flow(ctx)
-	if err == nil {
-		if err = s.play(ctx, r); err != nil {
-			err = fmt.Errorf("during the fault: %w", err)
-		}
+	if err != nil {
+		err = fmt.Errorf("before the fault: %w", err)
+	} else if err = s.play(ctx, r); err != nil {
+		err = fmt.Errorf("during the fault: %w", err)
 	}
 	c.lab.fabric.clear()
 	// Skip the checks below. Messages are still in progress, so the totals would be wrong.
@@ -162,7 +162,7 @@ func (r *round) flow(ctx context.Context) error {
 			}
 			return nil
 		}); err != nil {
-			return fmt.Errorf("before the fault: %w", err)
+			return err
 		}
 	}
 	return pause(ctx, time.Duration(r.random.IntN(300))*time.Millisecond)

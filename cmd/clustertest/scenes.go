@@ -27,6 +27,7 @@ func scenes() []scene {
 		{name: "disk full leader", nodes: 3, play: onLeader(diskFull)},
 		{name: "disk full follower", nodes: 3, quiet: true, play: onFollower(diskFull)},
 		{name: "slow disk, kill leader", core: true, nodes: 3, play: onLeader(slowDiskElection)},
+		{name: "frozen disk leader", core: true, nodes: 3, play: onLeader(frozenDisk)},
 		{name: "slow disks, kill all", nodes: 1, play: slowColdStart},
 		{name: "freeze leader 2s", nodes: 1, quiet: true, play: onLeader(frozen(2 * time.Second))},
 		{name: "freeze leader 6s", nodes: 1, play: onLeader(frozen(6 * time.Second))},

@@ -4,6 +4,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"slices"
@@ -38,6 +39,31 @@ func slowDiskElection(ctx context.Context, r *round, leader *node) error {
 		return fmt.Errorf("the election took %v, want %v at most", took.Round(time.Millisecond), slowElection)
 	}
 	return restartWithSyncs(0, slow, leader)
+}
+
+// After the leader's disk has frozen, every node must accept messages again within frozenOutage.
+const frozenOutage = 20 * time.Second
+
+// frozenDisk freezes the leader's file system, as a backup agent does. It thaws it only after another
+// node leads, and the clients of all nodes, including the frozen one, go on.
+func frozenDisk(ctx context.Context, r *round, leader *node) (err error) {
+	r.beginFault(r.cluster.nodes...)
+	thaw, err := leader.disk.freeze()
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, thaw()) }()
+	frozenAt := time.Now()
+	if _, err := r.cluster.leader(ctx, leader); err != nil {
+		return err
+	}
+	if err := r.flow(ctx); err != nil {
+		return err
+	}
+	if took := time.Since(frozenAt); took > frozenOutage && r.cluster.lab.probe.peek() < stalled {
+		return fmt.Errorf("all nodes accepted messages again after %v, want %v at most", took.Round(time.Millisecond), frozenOutage)
+	}
+	return nil
 }
 
 // slowColdStart starts all nodes on slow disks. They must elect a leader, and list the problem.
