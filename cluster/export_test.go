@@ -63,11 +63,11 @@ func (n *Node) Heartbeat(id, addr string, later uint64) (accepted bool, err erro
 }
 
 // BeforeDiskWrite makes the node call f before it writes to one of its files. The argument is
-// LogWrite, StableWrite, StateWrite or DiskTest.
+// one of the kinds below.
 func (c *Config) BeforeDiskWrite(f func(kind string)) {
 	c.step = func(place string) {
 		switch place {
-		case LogWrite, StableWrite, StateWrite, DiskTest:
+		case LogWrite, StableWrite, StateWrite, SnapshotWrite, DiskTest:
 			f(place)
 		}
 	}
@@ -75,10 +75,11 @@ func (c *Config) BeforeDiskWrite(f func(kind string)) {
 
 // These are the kinds of write that BeforeDiskWrite reports.
 const (
-	LogWrite    = raftlog.BeforeAppend
-	StableWrite = "stable"
-	StateWrite  = stepCommit
-	DiskTest    = stepDiskTest
+	LogWrite      = raftlog.BeforeAppend
+	StableWrite   = "stable"
+	StateWrite    = stepCommit
+	SnapshotWrite = stepPartReceived
+	DiskTest      = stepDiskTest
 )
 
 // SubjectDiskDelay is the request that makes a node test its disk.

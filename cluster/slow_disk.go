@@ -64,10 +64,12 @@ func (n *Node) yieldToFasterDisk(ctx context.Context, r *leaderTerm) bool {
 	delays := n.askDiskDelays(ctx, voters)
 	// The own delay is read after the answers, because a stall of shared storage may just have ended.
 	own := n.diskDelay()
+	applied, _ := n.store.Applied()
 	var faster []string
 	for _, s := range voters {
 		delay, answered := delays[s.ID]
-		if answered && delay < own/fasterDiskFactor {
+		isCatchingUp := n.peers.get(string(s.ID)).status.applied+maxLag < applied
+		if answered && !isCatchingUp && delay < own/fasterDiskFactor {
 			faster = append(faster, string(s.ID))
 		}
 	}

@@ -67,6 +67,7 @@ type diskSite struct {
 func newDiskSite(t *testing.T, nodes int) *diskSite {
 	s := &diskSite{t: t, disks: make([]fakeDisk, nodes)}
 	s.Cluster = clustertest.New(t, nodes, func(cfg *cluster.Config) {
+		cfg.SegmentBytes, cfg.MaxLogBytes = 64<<10, 256<<10
 		cfg.BeforeDiskWrite(s.disks[cfg.NodeID[1]-'1'].write)
 	})
 	if err := s.Node(0).StartElection(); err != nil {
@@ -233,6 +234,19 @@ func TestSlowLeaderStays(t *testing.T) {
 			s.disks[0].slow(hangs)
 			time.Sleep(long)
 		}},
+		"a follower catches up by snapshot": {3, func(s *diskSite) {
+			s.Stop(2)
+			l := startLoad(s.t, 50, 500, s.Node(0))
+			l.more(s.t, 1500)
+			l.stop(s.t)
+			s.disks[2].slow(hangs, cluster.SnapshotWrite)
+			s.Start(2)
+			s.disks[0].slow(300 * time.Millisecond)
+			time.Sleep(long)
+			if s.Node(0).Figures().SnapshotsSent == 0 {
+				s.t.Error("n1 sends no snapshot")
+			}
+		}},
 		"one of three voters is down": {3, func(s *diskSite) {
 			s.Crash(2)
 			s.disks[0].slow(600 * time.Millisecond)
@@ -267,18 +281,32 @@ func TestSlowLeaderStays(t *testing.T) {
 func TestSlowLeaderHandsOverOnceInTenMinutes(t *testing.T) {
 	faketime.Test(t, func(t *testing.T) {
 		s := newDiskSite(t, 3)
-		s.disks[0].slow(300 * time.Millisecond) // The periodic comparison of the states keeps it measured.
-		s.Eventually("the first handover", func() bool { return s.elections() == 1 })
+		freezeLeader := func(d time.Duration) {
+			s.disks[0].slow(hangs)
+			proposed(t, s.Node(0))
+			time.Sleep(d)
+			s.disks[0].slow(0)
+		}
 		began := time.Now()
-		s.disks[0].slow(0)
+		freezeLeader(10 * time.Second)
 		s.LeaderOf(0, 1, 2)
 		handTo(t, s.Node(1), "n1")
-		s.disks[0].slow(300 * time.Millisecond)
-		time.Sleep(time.Until(began.Add(9*time.Minute + 50*time.Second)))
+		s.LeaderOf(0, 1, 2)
+		if !testing.Short() {
+			time.Sleep(time.Until(began.Add(9*time.Minute + 40*time.Second)))
+		}
+		freezeLeader(15 * time.Second)
 		if got := s.elections(); got != 2 {
 			t.Fatalf("%d elections within ten minutes, want 2", got)
 		}
-		s.Eventually("the second handover", func() bool { return s.elections() == 3 })
+		if testing.Short() {
+			return
+		}
+		time.Sleep(15 * time.Second)
+		freezeLeader(10 * time.Second)
+		if got := s.elections(); got != 3 {
+			t.Errorf("%d elections after ten minutes, want 3", got)
+		}
 	})
 }
 
