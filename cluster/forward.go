@@ -252,9 +252,13 @@ func (l *knownLeader) whileLeads(ctx context.Context, id string) (context.Contex
 	}
 }
 
+// leaderSearchInterval is how often a slow node without a leader polls the members. Its waiting
+// submits have used most of their time before the handover began.
+const leaderSearchInterval = 100 * time.Millisecond
+
 // watchLeaders keeps n.known up to date until stop is closed. Raft drops a notification if
 // another is still pending. This is harmless, because the loop always reads the current leader.
-// It also does so periodically, because a slow node may learn of the leader from a status poll.
+// It also does so periodically, because a slow node learns of the leader from the status polls.
 func (n *Node) watchLeaders(stop <-chan struct{}) {
 	notices := make(chan raft.Observation, 1)
 	o := raft.NewObserver(notices, false, func(o *raft.Observation) bool {
@@ -263,13 +267,23 @@ func (n *Node) watchLeaders(stop <-chan struct{}) {
 	})
 	n.raft.RegisterObserver(o)
 	defer n.raft.DeregisterObserver(o)
-	tick := time.NewTicker(n.cfg.PulseInterval)
-	defer tick.Stop()
 	for {
-		n.known.set(n.LeaderID())
+		if n.isDeposedButBlocked() {
+			select {
+			case n.deposed <- struct{}{}:
+			default:
+			}
+		}
+		leader := n.LeaderID()
+		n.known.set(leader)
+		wait := n.cfg.PulseInterval
+		if leader == "" && n.isSlow() {
+			n.peers.trigger()
+			wait = min(wait, leaderSearchInterval)
+		}
 		select {
 		case <-notices:
-		case <-tick.C:
+		case <-time.After(wait):
 		case <-stop:
 			return
 		}

@@ -19,16 +19,13 @@ import (
 type leaderTerm struct {
 	ready chan struct{} // closed when this node has applied all commands of earlier leaders
 	ended chan struct{} // closed when this node has lost leadership
-	// abandoned is closed abandonAfter later. Proposers then stop waiting for Raft's answers.
+	// abandoned is closed if the term ends on a slow node. Proposers then stop waiting for Raft's
+	// answers, which need the disk.
 	abandoned chan struct{}
 
 	failed    failedTransfers
 	transfers atomic.Int64 // how many transfers this term has begun, or is asking Raft for
 }
-
-// abandonAfter is how long Raft gets to answer the proposals of a term that has ended. It answers at
-// once, unless the disk hangs.
-const abandonAfter = 2 * time.Second
 
 // awaitReady returns when the term is ready. Its error wraps ErrNotLeader if the term has ended, or if r is nil.
 func (r *leaderTerm) awaitReady(ctx context.Context) error {
@@ -60,9 +57,8 @@ func newLeadership() *leadership { return &leadership{changed: make(chan struct{
 func (l *leadership) set(leading bool) *leaderTerm {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if old := l.term; old != nil {
-		close(old.ended)
-		time.AfterFunc(abandonAfter, func() { close(old.abandoned) })
+	if l.term != nil {
+		close(l.term.ended)
 		l.term = nil
 	}
 	if leading {
@@ -225,8 +221,6 @@ func (n *Node) watchLeadership(notices <-chan bool, stop <-chan struct{}) {
 	var wg sync.WaitGroup
 	defer wg.Wait()
 	defer n.lead.set(false)
-	tick := time.NewTicker(n.cfg.PulseInterval)
-	defer tick.Stop()
 	for {
 		select {
 		case leading := <-notices:
@@ -236,8 +230,8 @@ func (n *Node) watchLeadership(notices <-chan bool, stop <-chan struct{}) {
 			}
 			r := n.lead.set(true)
 			wg.Go(func() { n.establish(r) })
-		case <-tick.C:
-			if n.isDeposedButBlocked() {
+		case <-n.deposed:
+			if n.isDeposedButBlocked() { // The node may have won another election since the signal.
 				n.endTerm()
 			}
 		case <-stop:
@@ -248,10 +242,15 @@ func (n *Node) watchLeadership(notices <-chan bool, stop <-chan struct{}) {
 
 // endTerm ends this node's term as leader, unless it has already ended.
 func (n *Node) endTerm() {
-	if n.lead.current() != nil {
-		n.lead.set(false)
-		n.log.Info("leadership lost", "node", n.cfg.NodeID)
+	r := n.lead.current()
+	if r == nil {
+		return
 	}
+	n.lead.set(false)
+	if n.isSlow() {
+		close(r.abandoned)
+	}
+	n.log.Info("leadership lost", "node", n.cfg.NodeID)
 }
 
 // establish prepares a new term and marks it as ready. It then runs the leader's periodic tasks

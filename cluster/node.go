@@ -57,9 +57,13 @@ type Node struct {
 	// stopRaft shuts Raft down once. The returned future waits for Raft's goroutines.
 	stopRaft func() raft.Future
 
-	diskFree    atomic.Int64
-	diskYields  atomic.Uint64
-	testingDisk atomic.Bool // whether answerDiskDelay is running
+	diskFree   atomic.Int64
+	diskYields atomic.Uint64
+
+	testingDisk    atomic.Bool   // whether answerDiskDelay is running
+	yieldedForDisk atomic.Bool   // whether this node has handed over to a faster disk within diskHandoverPause
+	deposed        chan struct{} // makes watchLeadership check isDeposedButBlocked (capacity 1)
+
 	*membership
 }
 
@@ -81,6 +85,7 @@ func Start(cfg Config, st *store.Store) (*Node, error) {
 		syncs: newSyncRounds(),
 
 		lostLeader: make(chan string, 1),
+		deposed:    make(chan struct{}, 1),
 		stop:       make(chan struct{}),
 	}
 	n.membership = newMembership(n)
@@ -311,7 +316,7 @@ func (n *Node) Ready() error {
 // Stuck returns the age of the oldest unfinished operation, or 0 if there is none. It considers
 // proposals, log writes and commits of the state file. Log writes and commits are included to
 // detect a hanging disk on a follower.
-func (n *Node) Stuck() time.Duration { return max(n.queue.stuck(), n.wal.Stuck(), n.fsm.stuck()) }
+func (n *Node) Stuck() time.Duration { return max(n.queue.stuck(), n.oldestWrite()) }
 
 // whyNotFollowing returns nil if this node can forward messages to the leader. Otherwise the
 // error explains the obstacle.

@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"smppbridge/cluster/raftlog"
 )
 
 // Raft's heartbeats need no disk, so the followers never replace a leader whose disk hangs or is
@@ -22,21 +24,39 @@ const (
 	diskTestTimeout   = time.Second            // how long the leader waits for the voters' tests
 	fasterDiskFactor  = 4                      // a faster voter's delay is below the leader's by more than this factor
 	diskHandoverPause = 10 * time.Minute       // the least time between two such handovers of one node
+
+	// A leader with one of these delays cannot commit a Begin in time, and sends nothing.
+	unusableSyncTime = 500 * time.Millisecond
+	unusableWrite    = 2 * time.Second
 )
 
-var errDiskTestRuns = errors.New("an earlier test of the disk has not finished")
+var (
+	errDiskTestRuns = errors.New("an earlier test of the disk has not finished")
+	errDiskUnusable = errors.New("its disk is still too slow to lead")
+)
 
 // diskDelay returns the usual duration of a sync, or the age of an unfinished write if that is longer.
-func (n *Node) diskDelay() time.Duration {
-	return max(n.wal.Figures().SyncTime, n.wal.Stuck(), n.fsm.stuck())
+func (n *Node) diskDelay() time.Duration { return max(n.wal.Figures().SyncTime, n.oldestWrite()) }
+
+// confirmedDiskDelay is like diskDelay, but only the log's appends since the given figures can confirm
+// the usual duration. A quiet node remembers slow syncs long after its disk has recovered.
+func (n *Node) confirmedDiskDelay(since raftlog.Figures) time.Duration {
+	now := n.wal.Figures()
+	appends := max(now.Appends-since.Appends, 1)
+	meanAppend := (now.Time - since.Time) / time.Duration(appends)
+	return max(min(now.SyncTime, meanAppend), n.oldestWrite())
 }
+
+// oldestWrite returns the age of the oldest unfinished write to the log or the state file, or 0.
+func (n *Node) oldestWrite() time.Duration { return max(n.wal.Stuck(), n.fsm.stuck()) }
 
 func (n *Node) isSlow() bool { return n.diskDelay() >= slowDiskDelay }
 
 // guardDiskDelay hands over whenever this node has been a slow leader for stuckAfter. It runs until
 // ctx ends. It is not a leaderTask, because those tasks wait for the disk.
 func (n *Node) guardDiskDelay(ctx context.Context) {
-	var slowFor time.Duration // the sum of the intervals of consecutive slow checks
+	var slowFor time.Duration    // the sum of the intervals of consecutive slow checks
+	var previous raftlog.Figures // at the previous slow check
 	for pause(ctx, n.cfg.PulseInterval) {
 		r := n.lead.current()
 		if r == nil || !n.isSlow() {
@@ -45,25 +65,35 @@ func (n *Node) guardDiskDelay(ctx context.Context) {
 		}
 		slowFor += n.cfg.PulseInterval
 		if slowFor <= stuckAfter {
+			previous = n.wal.Figures()
 			continue
 		}
 		slowFor = 0
-		if n.yieldToFasterDisk(ctx, r) {
+		if n.yieldToFasterDisk(ctx, r, previous) {
+			n.yieldedForDisk.Store(true)
 			pause(ctx, diskHandoverPause)
+			n.yieldedForDisk.Store(false)
 		}
 	}
 }
 
+// declinesLeadership reports whether this node refuses a transfer to itself. It could neither send
+// nor hand over again, so the leader must try another voter.
+func (n *Node) declinesLeadership() bool {
+	cannotSend := n.wal.Figures().SyncTime >= unusableSyncTime || n.oldestWrite() >= unusableWrite
+	return cannotSend && n.yieldedForDisk.Load()
+}
+
 // yieldToFasterDisk hands the term r over if the faster voters can commit without this node. It
 // reports whether it has done so.
-func (n *Node) yieldToFasterDisk(ctx context.Context, r *leaderTerm) bool {
+func (n *Node) yieldToFasterDisk(ctx context.Context, r *leaderTerm, since raftlog.Figures) bool {
 	voters, quorum := n.otherVoters()
 	if len(voters) < quorum {
 		return false
 	}
 	delays := n.askDiskDelays(ctx, voters)
 	// The own delay is read after the answers, because a stall of shared storage may just have ended.
-	own := n.diskDelay()
+	own := n.confirmedDiskDelay(since)
 	applied, _ := n.store.Applied()
 	var faster []string
 	for _, s := range voters {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -68,6 +69,7 @@ func newDiskSite(t *testing.T, nodes int) *diskSite {
 	s := &diskSite{t: t, disks: make([]fakeDisk, nodes)}
 	s.Cluster = clustertest.New(t, nodes, func(cfg *cluster.Config) {
 		cfg.SegmentBytes, cfg.MaxLogBytes = 64<<10, 256<<10
+		cfg.MarkInterval = time.Hour // An idle site then writes nothing.
 		cfg.BeforeDiskWrite(s.disks[cfg.NodeID[1]-'1'].write)
 	})
 	if err := s.Node(0).StartElection(); err != nil {
@@ -107,6 +109,7 @@ func (s *diskSite) elections() (count uint64) {
 type codeClient struct {
 	accepted atomic.Uint64
 	wait     atomic.Int64 // how long the last accepted message took
+	longest  atomic.Int64 // the longest of those waits
 }
 
 func (s *diskSite) startClient(node int) *codeClient {
@@ -118,11 +121,12 @@ func (s *diskSite) startClient(node int) *codeClient {
 			_, err := n.Propose(s.ctx, acceptCommand(n.ID(), seq, fmt.Sprint(n.ID(), " message ", seq)))
 			if err == nil {
 				c.wait.Store(int64(time.Since(began)))
+				c.longest.Store(max(c.longest.Load(), c.wait.Load()))
 				c.accepted.Store(seq)
-			}
-			time.Sleep(300 * time.Millisecond)
-			if err == nil {
+				time.Sleep(300 * time.Millisecond)
 				began = time.Now()
+			} else {
+				time.Sleep(20 * time.Millisecond)
 			}
 		}
 	})
@@ -152,6 +156,10 @@ func TestSlowLeaderHandsOver(t *testing.T) {
 				time.Sleep(time.Second)
 				if c.accepted.Load() == before || c.wait.Load() > int64(100*time.Millisecond) {
 					t.Errorf("the client of n%d still waits; its last message took %v", i+1, time.Duration(c.wait.Load()))
+				}
+				// The node closes a session whose submit is unsettled after 8 s, and the client may repeat the message.
+				if longest := time.Duration(c.longest.Load()); tt.sync == hangs && longest > 7*time.Second {
+					t.Errorf("a message of n%d waited %v, want at most 7s", i+1, longest)
 				}
 			}
 			old := s.Node(0)
@@ -190,6 +198,17 @@ func TestSlowLeaderStays(t *testing.T) {
 				s.disks[0].slow(0)
 				time.Sleep(2 * time.Second)
 			}
+		}},
+		"a quiet leader has recovered": {3, func(s *diskSite) {
+			s.heal() // stops the client
+			time.Sleep(2 * time.Second)
+			s.disks[0].slow(300*time.Millisecond, cluster.LogWrite, cluster.StableWrite)
+			for seq := range uint64(8) {
+				s.Propose(acceptText(seq + 1))
+			}
+			time.Sleep(1500 * time.Millisecond)
+			s.disks[0].slow(0)
+			time.Sleep(long)
 		}},
 		"syncs below the threshold": {3, func(s *diskSite) {
 			s.disks[0].slow(240*time.Millisecond, cluster.LogWrite)
@@ -307,6 +326,41 @@ func TestSlowLeaderHandsOverOnceInTenMinutes(t *testing.T) {
 		if got := s.elections(); got != 3 {
 			t.Errorf("%d elections after ten minutes, want 3", got)
 		}
+	})
+}
+
+func TestFormerLeaderTakesOverOnlyIfItCanSend(t *testing.T) {
+	for name, tt := range map[string]struct {
+		sync  time.Duration
+		only  []string
+		takes bool
+	}{
+		"the state file hangs": {hangs, []string{cluster.StateWrite}, false},
+		"0.6 s per sync":       {600 * time.Millisecond, nil, false},
+		"0.3 s per sync":       {300 * time.Millisecond, nil, true},
+	} {
+		faketime.Run(t, name, func(t *testing.T) {
+			s := newDiskSite(t, 3)
+			s.startClient(2)
+			s.disks[0].slow(tt.sync, tt.only...)
+			time.Sleep(20 * time.Second)
+			err := s.Node(1).Transfer(timeoutContext(t), "n1")
+			declined := errors.Is(err, cluster.ErrRefused) && strings.Contains(err.Error(), "too slow to lead")
+			if declined == tt.takes {
+				t.Errorf("transfer to n1 = %v, want it declined: %v", err, !tt.takes)
+			}
+		})
+	}
+}
+
+// If all disks are slow, a node must still be able to drain or stop.
+func TestSlowFollowerTakesOver(t *testing.T) {
+	faketime.Test(t, func(t *testing.T) {
+		s := newDiskSite(t, 3)
+		s.startClient(2)
+		s.slowAll(600 * time.Millisecond)
+		time.Sleep(10 * time.Second)
+		handTo(t, s.Node(0), "n2")
 	})
 }
 

@@ -13,7 +13,8 @@ func (s *dataGuard) mayVoteFor(last position) bool {
 }
 
 // A voteGate wraps Raft's transport and refuses the vote requests that this node must not
-// grant. Without the gate, a node that has lost its data would vote for any candidate.
+// grant. Without the gate, a node that has lost its data would vote for any candidate. The gate also
+// refuses a transfer to a node whose disk is too slow.
 type voteGate struct {
 	raftTransport
 	dataGuard *dataGuard
@@ -55,6 +56,11 @@ func (g voteGate) refuses(rpc raft.RPC) bool {
 	case *raft.RequestVoteRequest:
 		if !s.mayVoteFor(position{req.LastLogIndex, req.LastLogTerm}) {
 			rpc.Respond(&raft.RequestVoteResponse{Term: req.Term}, nil)
+			return true
+		}
+	case *raft.TimeoutNowRequest:
+		if s.node.declinesLeadership() {
+			rpc.Respond(&raft.TimeoutNowResponse{}, errDiskUnusable)
 			return true
 		}
 	case *raft.AppendEntriesRequest:
