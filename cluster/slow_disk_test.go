@@ -149,6 +149,8 @@ func TestSlowLeaderHandsOver(t *testing.T) {
 		faketime.Run(t, name, func(t *testing.T) {
 			s := newDiskSite(t, tt.nodes)
 			clients := []*codeClient{s.startClient(0), s.startClient(1)}
+			// In the worst case, the next check comes just before the node counts as slow.
+			time.Sleep(time.Until(time.Now().Truncate(time.Second).Add(1800 * time.Millisecond)))
 			s.disks[0].slow(tt.sync, tt.only...)
 			time.Sleep(18 * time.Second)
 			for i, c := range clients {
@@ -158,8 +160,8 @@ func TestSlowLeaderHandsOver(t *testing.T) {
 					t.Errorf("the client of n%d still waits; its last message took %v", i+1, time.Duration(c.wait.Load()))
 				}
 				// The node closes a session whose submit is unsettled after 8 s, and the client may repeat the message.
-				if longest := time.Duration(c.longest.Load()); tt.sync == hangs && longest > 7*time.Second {
-					t.Errorf("a message of n%d waited %v, want at most 7s", i+1, longest)
+				if longest := time.Duration(c.longest.Load()); tt.sync == hangs && longest > 6800*time.Millisecond {
+					t.Errorf("a message of n%d waited %v, want at most 6.8s", i+1, longest)
 				}
 			}
 			old := s.Node(0)
@@ -242,7 +244,7 @@ func TestSlowLeaderStays(t *testing.T) {
 		"the stall ends during the followers' tests": {3, func(s *diskSite) {
 			s.disks[0].slow(hangs)
 			s.Node(2).Answer(cluster.SubjectDiskDelay, func(context.Context, string, []byte) ([]byte, error) {
-				s.disks[0].slow(0)
+				s.disks[0].slow(200*time.Millisecond, cluster.LogWrite)
 				time.Sleep(100 * time.Millisecond)
 				return make([]byte, 8), nil
 			})
