@@ -32,7 +32,7 @@ const (
 
 var (
 	errDiskTestRuns = errors.New("an earlier test of the disk has not finished")
-	errDiskUnusable = errors.New("its disk is still too slow to lead")
+	errDiskUnusable = errors.New("its latest disk writes were too slow to lead")
 )
 
 // diskDelay returns the usual duration of a sync, or the age of an unfinished write if that is longer.
