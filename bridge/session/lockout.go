@@ -161,9 +161,16 @@ func earliest(known map[netip.Prefix]time.Time) (first netip.Prefix) {
 // password.
 func (l *lockout) failed(s source, trusted bool) {
 	l.mu.Lock()
+	l.pairs.add(s, l.now(), true)
+	l.mu.Unlock()
+	l.countAddressAndAccount(s, trusted)
+}
+
+// countAddressAndAccount is like failed, but leaves out the counter of the pair.
+func (l *lockout) countAddressAndAccount(s source, trusted bool) {
+	l.mu.Lock()
 	defer l.mu.Unlock()
 	now := l.now()
-	l.pairs.add(s, now, true)
 	l.addresses.add(s.network, now, true)
 	if !trusted {
 		l.accounts.add(s.account, now, true)
