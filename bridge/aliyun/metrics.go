@@ -71,7 +71,7 @@ const (
 	reportPending   = "pending"   // a report without a final state
 	reportBad       = "bad"       // a JSON array element that is not a report
 	reportRefused   = "refused"   // not committed, so Alibaba Cloud is told to retry
-	reportForbidden = "forbidden" // the request URL lacks the correct secret
+	reportForbidden = "forbidden" // a push, or a test of a callback URL, lacks the correct secret
 	reportMalformed = "malformed" // a request with an unreadable body
 )
 

@@ -20,6 +20,7 @@ import (
 )
 
 const (
+	pushPrefix    = "/callback/" // the part of a callback URL's path before the secret
 	maxPushBody   = 4 << 20
 	usualPushBody = 64 << 10 // the most memory that a request gets before its body arrives
 	// pushAccepted is the response that acknowledges a push (an HTTP callback from Alibaba
@@ -85,7 +86,9 @@ type push struct {
 func (p *push) ServeHTTP(w http.ResponseWriter, req *http.Request) {
 	what, ok := p.authorize(req.URL.Path)
 	if !ok {
-		p.metrics.reports.WithLabelValues(reportForbidden).Inc()
+		if resemblesPush(req) {
+			p.metrics.reports.WithLabelValues(reportForbidden).Inc()
+		}
 		w.Header().Set("Connection", "close")
 		http.Error(w, "not found", http.StatusNotFound)
 		return
@@ -95,6 +98,12 @@ func (p *push) ServeHTTP(w http.ResponseWriter, req *http.Request) {
 		return
 	}
 	p.serve(w, req, what)
+}
+
+// resemblesPush reports whether a request may be a provider's push, or its test of a new URL,
+// which is a GET. Other requests, such as health checks, do not indicate lost reports.
+func resemblesPush(req *http.Request) bool {
+	return req.Method == http.MethodPost || strings.HasPrefix(req.URL.Path, pushPrefix)
 }
 
 // serve answers an authorized request. The last argument is "smsreport" or "smsup".
@@ -120,7 +129,7 @@ func acknowledge(w http.ResponseWriter, answer string) {
 
 // authorize checks the secret in path and returns the rest of the path.
 func (p *push) authorize(path string) (what string, ok bool) {
-	rest, found := strings.CutPrefix(path, "/callback/")
+	rest, found := strings.CutPrefix(path, pushPrefix)
 	secret, what, _ := strings.Cut(rest, "/")
 	sum := sha256.Sum256([]byte(secret))
 	match := subtle.ConstantTimeCompare(sum[:], p.secret[:]) == 1

@@ -230,6 +230,30 @@ func TestPushClosesGuesser(t *testing.T) {
 	}
 }
 
+func TestOnlyPushesAndURLTestsCountAsForbidden(t *testing.T) {
+	for request, want := range map[string]float64{
+		"GET /":                          0,
+		"HEAD /healthz":                  0,
+		"OPTIONS /":                      0,
+		"GET /callback":                  0,
+		"GET /callbacks/x":               0,
+		"GET /?next=/callback/":          0,
+		"POST /":                         1,
+		"POST /sms/callback/x/smsreport": 1,
+		"GET /callback/x/smsreport":      1,
+		"HEAD /callback/x/smsup":         1,
+	} {
+		method, target, _ := strings.Cut(request, " ")
+		p := newPush(&reporter{}, "the-secret", nil, nil)
+		response := httptest.NewRecorder()
+		p.ServeHTTP(response, httptest.NewRequest(method, target, nil))
+		got := testutil.ToFloat64(p.metrics.reports.WithLabelValues(reportForbidden))
+		if got != want || response.Code != http.StatusNotFound {
+			t.Errorf("%s: count = %v, status = %d; want %v and 404", request, got, response.Code, want)
+		}
+	}
+}
+
 func TestPushMetrics(t *testing.T) {
 	reg := prometheus.NewRegistry()
 	const good = `{"phone_number":"13800001111","success":true,"err_code":"DELIVERED","out_id":"sb-1-77"}`
