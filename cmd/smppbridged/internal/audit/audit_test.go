@@ -1,6 +1,7 @@
 package audit
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
@@ -154,6 +155,61 @@ func TestWithoutMajority(t *testing.T) {
 		list(t, noUsers, "")
 		if _, got := list(t, openLog(c, 1, true), ""); !slices.Equal(got, []string{"POST pause", "POST messages/find phone=138****8000", "GET cluster/snapshot"}) {
 			t.Errorf("another node lists the audit entries %q, want the pause, the search and the snapshot", got)
+		}
+	})
+}
+
+// logged returns the entries that a JSON log has under a message.
+func logged(t *testing.T, log *bytes.Buffer, message string) (entries []string) {
+	t.Helper()
+	for line := range strings.Lines(log.String()) {
+		var record struct{ Level, Msg, Entry string }
+		var e adminapi.AuditEntry
+		if json.Unmarshal([]byte(line), &record) != nil || json.Unmarshal([]byte(record.Entry), &e) != nil || record.Level != "INFO" {
+			t.Fatalf("log line = %s, want an entry at level info", line)
+		}
+		if record.Msg == message {
+			entries = append(entries, strings.Join(strings.Fields(fmt.Sprintln(e.By, e.Address, e.Action, e.Target, e.Failed)), " "))
+		}
+	}
+	return entries
+}
+
+func TestEachCommittedEntryIsLoggedOnce(t *testing.T) {
+	faketime.Test(t, func(t *testing.T) {
+		c := startCluster(t, 1)
+		var log bytes.Buffer
+		l := newLog(true)
+		l.cfg.Log = slog.New(slog.NewJSONHandler(&log, nil))
+		call(l, "POST /v1/drain", "{}") // It is refused, because the log is not open yet.
+		call(l, "POST /v1/pause", "")
+		l.LoginFailed("duty", "10.0.0.2")
+		l.flush(t.Context())
+		if got := logged(t, &log, "audit entry committed"); got != nil {
+			t.Errorf("logged before any commit: %q", got)
+		}
+
+		l.Open(c.Node(0), c.Store(0))
+		var flushes sync.WaitGroup
+		for range 4 {
+			flushes.Go(func() { l.flush(t.Context()) })
+		}
+		flushes.Wait()
+		if err := l.Login(t.Context(), "duty", "10.0.0.1"); err != nil {
+			t.Fatal(err)
+		}
+		call(l, "POST /v1/brakes", `{"name":"+861701234"}`)
+		want := []string{
+			"[anonymous] 127.0.0.1 POST pause",
+			"[duty] 10.0.0.2 login 401 Unauthorized",
+			"duty 10.0.0.1 login",
+			"[anonymous] 127.0.0.1 POST brakes name=+86170****",
+		}
+		got := logged(t, &log, "audit entry committed")
+		slices.Sort(got)
+		slices.Sort(want)
+		if !slices.Equal(got, want) {
+			t.Errorf("logged entries = %q, want %q", got, want)
 		}
 	})
 }

@@ -88,18 +88,27 @@ func (l *Log) Run(stop <-chan struct{}) {
 }
 
 // flush commits queued entries until one fails. Concurrent calls may propose the same entry,
-// but the store keeps only one copy.
+// but the store keeps only one copy, and only the call that dequeues the entry logs it.
 func (l *Log) flush(ctx context.Context) {
 	for _, c := range l.queued() {
-		if l.commit(ctx, c, tryWithin) != nil {
+		if l.propose(ctx, c, tryWithin) != nil {
 			return
 		}
-		l.mu.Lock()
-		if len(l.queue) > 0 && l.queue[0] == c {
-			l.queue = l.queue[1:]
+		if l.dequeue(c) {
+			l.logCommitted(c)
 		}
-		l.mu.Unlock()
 	}
+}
+
+// dequeue removes c from the head of the queue, and reports whether it was still there.
+func (l *Log) dequeue(c *store.Audit) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if len(l.queue) == 0 || l.queue[0] != c {
+		return false
+	}
+	l.queue = l.queue[1:]
+	return true
 }
 
 func (l *Log) queued() []*store.Audit {
@@ -108,7 +117,24 @@ func (l *Log) queued() []*store.Audit {
 	return l.queue
 }
 
+// commit stores an entry in the audit log, and then writes it to the node's ordinary log.
 func (l *Log) commit(ctx context.Context, c *store.Audit, timeout time.Duration) error {
+	if err := l.propose(ctx, c, timeout); err != nil {
+		return err
+	}
+	l.logCommitted(c)
+	return nil
+}
+
+// logCommitted writes an entry to the node's ordinary log, which sites forward to a log collector.
+func (l *Log) logCommitted(c *store.Audit) {
+	l.cfg.Log.Info("audit entry committed", "entry", maskedEntry(c))
+}
+
+// maskedEntry returns an entry's JSON for the node's ordinary log.
+func maskedEntry(c *store.Audit) string { return provider.MaskPrefixes(string(c.Entry)) }
+
+func (l *Log) propose(ctx context.Context, c *store.Audit, timeout time.Duration) error {
 	r := l.replica.Load()
 	switch {
 	case r == nil:
@@ -193,7 +219,7 @@ func (l *Log) enqueue(c *store.Audit, limit int) {
 		l.queue = append(l.queue, c)
 	}
 	l.mu.Unlock()
-	l.cfg.Log.Info("audit entry not committed", "entry", provider.MaskPrefixes(string(c.Entry)), "queued", fits)
+	l.cfg.Log.Info("audit entry not committed", "entry", maskedEntry(c), "queued", fits)
 }
 
 // Login commits the audit entry for a successful login. If Login returns an error, the caller
