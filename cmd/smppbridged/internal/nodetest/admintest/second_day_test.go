@@ -29,9 +29,12 @@ func TestFileWithoutAVersionLineNamesWhatItUndoes(t *testing.T) {
 		withBinds := func(n string) string { return strings.Replace(string(s.Opts.Policy), "binds: 5", "binds: "+n, 1) }
 		Want(t, "warnings for a file that follows a file", warnings(withBinds("6"))+warnings(withBinds("7")), "")
 		RootOf(s).Expect(200, `POST /v1/accounts/otp/password {"step":"begin"}`, `POST /v1/accounts/otp/password {"step":"finish"}`,
-			`POST /v1/accounts/slow/settings {"settings":{"burst":"9"},"reason":"private"}`)
+			`POST /v1/accounts/slow/settings {"settings":{"burst":"9"},"reason":"complaint by 13800138000"}`)
 		ReloadWith(s, withBinds("8"), false)
 		Want(t, "the log advises to apply the outdated file", strings.Contains(s.Logs.String(), "to_apply"), false)
+		// Only the audit entry brings an operator's reason into the log.
+		Want(t, "reasons in the log", strings.Count(s.Logs.String(), "complaint by"), 1)
+		WantTexts(t, s.Logs.String(), `\"reason\":\"complaint by 138****8000\"`)
 		lines := strings.Split(warnings(strings.Replace(withBinds("8"), "burst: 5", "burst: 4", 1)), "\n")
 		Want(t, "number of warnings", len(lines), 2)
 		Want(t, lines[0], strings.HasSuffix(lines[0], "(account set slow burst): accounts.slow.burst"), true)
