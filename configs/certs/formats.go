@@ -15,7 +15,7 @@ import (
 )
 
 // This file recognises the formats that a node does not read. Each error has the command that converts
-// the file. The command writes FILE.pem, so that it overwrites none of the operator's files.
+// the file. The command adds a suffix to the file's name, so that it overwrites none of the operator's files.
 
 // needsConversion returns an error if the content has a known format other than PEM.
 func needsConversion(path string, content []byte) error {
@@ -23,13 +23,12 @@ func needsConversion(path string, content []byte) error {
 	switch {
 	case isJavaKeyStore(content):
 		between := shellWord(path + ".p12")
-		command := fmt.Sprintf("keytool -importkeystore -srckeystore %s -destkeystore %s -deststoretype PKCS12 && openssl pkcs12 -in %[2]s -nodes -out %s", in, between, out)
-		return textfile.Errorf("%s is a Java keystore (JKS); convert it with `%s`, and use the new .pem file, which has both the certificates and the key. "+
-			"If OpenSSL 3 reports an unsupported algorithm, add -legacy", path, command)
+		command := fmt.Sprintf("keytool -importkeystore -srckeystore %s -destkeystore %s -deststoretype PKCS12 && %s", in, between, splitCommand(between, path))
+		return textfile.Errorf("%s is a Java keystore (JKS); convert it with `%s`, and use the new .cert.pem file for the certificates and the .key.pem file for the key. "+
+			"If OpenSSL 3 reports an unsupported algorithm, add -legacy to both openssl commands", path, command)
 	case isPKCS12(content):
-		command := fmt.Sprintf("openssl pkcs12 -in %s -nodes -out %s", in, out)
-		return textfile.Errorf("%s is a PFX (PKCS #12) file; convert it with `%s`, and use the new .pem file, which has both the certificates and the key. "+
-			"If OpenSSL 3 reports an unsupported algorithm, add -legacy", path, command)
+		return textfile.Errorf("%s is a PFX (PKCS #12) file; convert it with `%s`, and use the new .cert.pem file for the certificates and the .key.pem file for the key. "+
+			"If OpenSSL 3 reports an unsupported algorithm, add -legacy to both openssl commands", path, splitCommand(in, path))
 	case isDERKey(content):
 		command := fmt.Sprintf("openssl pkey -inform DER -in %s -out %s", in, out)
 		return textfile.Errorf("%s is a private key in DER; convert it with `%s`, and use the new .pem file", path, command)
@@ -37,6 +36,13 @@ func needsConversion(path string, content []byte) error {
 		return errEncrypted(path, fmt.Sprintf("openssl pkcs8 -inform DER -in %s -out %s", in, out))
 	}
 	return nil
+}
+
+// splitCommand converts the PFX file with the shell word pfx into two files beside path. The key gets
+// its own, because a certificate's file is often readable by all.
+func splitCommand(pfx, path string) string {
+	return fmt.Sprintf("openssl pkcs12 -in %s -nokeys -out %s && openssl pkcs12 -in %[1]s -nocerts -nodes -out %[3]s",
+		pfx, shellWord(path+".cert.pem"), shellWord(path+".key.pem"))
 }
 
 // needsDecryption returns an error if the content has a PEM key with a password.

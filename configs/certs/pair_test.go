@@ -180,9 +180,9 @@ func TestUnusableFilesNameTheirCause(t *testing.T) {
 	oldEncrypted := pem.EncodeToMemory(&pem.Block{Type: "EC PRIVATE KEY", Headers: map[string]string{"Proc-Type": "4,ENCRYPTED"}, Bytes: encrypted})
 	const pfx, jks = "\x30\x82\x09\x01\x02\x01\x03\x30\x82\x08\xc7", "\xfe\xed\xfe\xed\x00\x00\x00\x02"
 	for _, c := range []struct{ name, cert, key, want string }{
-		{"PFX", pfx, pfx, `PFX.*openssl pkcs12 -in \S+site.crt -nodes -out \S+site.crt.pem`},
+		{"PFX", pfx, pfx, `PFX.*openssl pkcs12 -in \S+site.crt -nokeys -out \S+site.crt.cert.pem && openssl pkcs12 -in \S+site.crt -nocerts -nodes -out \S+site.crt.key.pem`},
 		{"PFX in BER as the key", leaf.text, "\x30\x80\x02\x01\x03\x30\x80", `PFX.*-in '\S+site key' `},
-		{"JKS", jks, key, `JKS.*keytool -importkeystore.* && openssl pkcs12 -in \S+site.crt.p12 -nodes -out \S+site.crt.pem`},
+		{"JKS", jks, key, `JKS.*keytool -importkeystore.* && openssl pkcs12 -in \S+site.crt.p12 -nokeys -out \S+site.crt.cert.pem && .*site.crt.p12 -nocerts -nodes -out \S+site.crt.key.pem`},
 		{"JCEKS", "\xce\xce\xce\xce", key, `Java keystore`},
 		{"PKCS #8 in DER", leaf.text, string(leaf.keyDER(t)), `key in DER.*openssl pkey -inform DER`},
 		{"SEC 1 in DER", leaf.text, string(sec1), `key in DER`},
