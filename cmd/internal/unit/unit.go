@@ -127,10 +127,27 @@ func (u Unit) Words(keys ...string) (words []string) {
 // ReadsOwnSecrets reports whether systemd is too old to pass secrets. The node then takes
 // $CREDENTIALS_DIRECTORY for the folder of its configuration.
 func (u Unit) ReadsOwnSecrets() bool {
-	setByHand := slices.ContainsFunc(u.Words("Environment"), func(word string) bool {
-		return strings.HasPrefix(word, "CREDENTIALS_DIRECTORY=")
+	return u.Systemd != 0 && u.Systemd < credentialsSince && !u.setsCredentialsDirectory()
+}
+
+// setsCredentialsDirectory reports whether the operator has given the variable a value.
+func (u Unit) setsCredentialsDirectory() bool {
+	variables := u.Words("Environment")
+	for _, file := range u.Words("EnvironmentFile") {
+		content, _ := os.ReadFile(strings.TrimPrefix(file, "-")) // An unreadable file stays unknown.
+		variables = slices.AppendSeq(variables, strings.Lines(string(content)))
+	}
+	return slices.ContainsFunc(variables, func(variable string) bool {
+		return strings.HasPrefix(variable, "CREDENTIALS_DIRECTORY=")
 	})
-	return u.Systemd != 0 && u.Systemd < credentialsSince && !setByHand
+}
+
+// MayGainAccess reports whether the node might start although its user cannot read a configured file now.
+func (u Unit) MayGainAccess() bool {
+	preparesFiles := len(u.Words("ExecStartPre")) > 0
+	hasCapabilities := len(u.Words("AmbientCapabilities")) > 0
+	runsAsRoot := strings.HasPrefix(u.Program, "+") || strings.HasPrefix(u.Program, "!")
+	return preparesFiles || hasCapabilities || runsAsRoot || u.setsCredentialsDirectory()
 }
 
 // Omits reports whether the unit passes secrets, but none of that name.
@@ -149,7 +166,9 @@ func (u Unit) PassesOtherThan(file string) bool {
 	return u.Systemd >= credentialsSince && slices.ContainsFunc(passed, func(word string) bool {
 		name, source, _ := strings.Cut(word, ":")
 		matches, _ := filepath.Match(name, filepath.Base(file))
-		return matches && source != file || strings.HasPrefix(filepath.Base(file), name+"_")
+		hasOtherSource := matches && source != file
+		comesFromFolder := strings.HasPrefix(filepath.Base(file), name+"_") // The files of a folder get this prefix.
+		return hasOtherSource || comesFromFolder
 	})
 }
 

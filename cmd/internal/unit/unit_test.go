@@ -89,6 +89,28 @@ esac
 	}
 }
 
+func TestMayGainAccess(t *testing.T) {
+	variables := filepath.Join(t.TempDir(), "variables")
+	if err := os.WriteFile(variables, []byte("A=b\nCREDENTIALS_DIRECTORY=/srv\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	for lines, want := range map[string]bool{
+		"ExecStart=/usr/bin/smppbridged run\nAmbientCapabilities=\nEnvironment=A=b": false,
+		"ExecStartPre=/bin/true\nExecStartPre=":                                     false,
+		"EnvironmentFile=-" + variables + ".none":                                   false,
+		"ExecStartPre=+/bin/chown smppbridge key":                                   true,
+		"AmbientCapabilities=CAP_DAC_READ_SEARCH":                                   true,
+		"ExecStart=+/usr/bin/smppbridged run":                                       true,
+		"ExecStart=!/usr/bin/smppbridged run":                                       true,
+		"Environment=A=b CREDENTIALS_DIRECTORY=/srv":                                true,
+		"EnvironmentFile=-" + variables:                                             true,
+	} {
+		if got := Parse("systemd 252", lines).MayGainAccess(); got != want {
+			t.Errorf("%q: got %t, want %t", lines, got, want)
+		}
+	}
+}
+
 func TestPassesOtherThan(t *testing.T) {
 	for line, want := range map[string]bool{
 		"LoadCredential=key:/etc/smppbridge/key\nSetCredential=key:missing": false,

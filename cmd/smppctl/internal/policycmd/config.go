@@ -10,7 +10,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"smppbridge/cmd/internal/nodefiles"
+	"smppbridge/cmd/internal/runas"
+	"smppbridge/cmd/internal/unit"
 	"smppbridge/cmd/smppctl/internal/cli"
+	"smppbridge/cmd/smppctl/internal/doctor"
 	"smppbridge/configs"
 	"smppbridge/configs/textfile"
 )
@@ -55,9 +58,33 @@ func checkConfig(cmd *cobra.Command, path string, noSecrets bool) error {
 		if err != nil {
 			return err
 		}
+		if err := checkServiceCanRead(cmd, path); err != nil {
+			return err
+		}
 	}
 	_, err = fmt.Fprintln(cmd.OutOrStdout(), path+": ok")
 	return err
+}
+
+// checkServiceCanRead tries the service's files as its user, because root can read them all.
+func checkServiceCanRead(cmd *cobra.Command, path string) error {
+	if !runas.IsServiceConfig(path) || !unit.HasSystemd() {
+		return nil
+	}
+	service := doctor.InstalledService()
+	isInUse := service != nil && (service.Active || service.Enabled)
+	if !isInUse {
+		return nil
+	}
+	var faults []error
+	for _, f := range doctor.UnreadableFiles(doctor.Options{File: path, Service: service, Words: cli.ScreenLanguage(cmd)}) {
+		faults = append(faults, errors.New(f.Text+"\n"+f.Advice))
+	}
+	if service.Unit.MayGainAccess() {
+		explainWarnings(cmd, faults...)
+		return nil
+	}
+	return errors.Join(faults...)
 }
 
 // checkPolicyFits checks that a node can use its policy file, and prints the policy's warnings.
