@@ -56,15 +56,17 @@ func ParseKeys(content []byte) (Keys, error) {
 }
 
 // KeyIDHash returns a short hash of the ID of the AccessKey that c reads from a file. For an assumed
-// role, that is the key which assumes the role. The result is "" if there is no such key.
+// role, that is the key which assumes the role. The result is "" if there is no such key. A caller
+// that has read the file with [ParseKeys] can pass its own Credentials.
 func KeyIDHash(c Credentials) string {
 	switch c := c.(type) {
 	case *Temporary:
 		if role, ok := c.from.(*assumeRole); ok {
 			return KeyIDHash(role.base)
 		}
-	case *keyFile:
-		if keys, err := c.Keys(); err == nil {
+	case nil, static: // They have no file.
+	default:
+		if keys, err := c.Keys(); err == nil && keys.reveal != nil {
 			sum := sha256.Sum256([]byte(keys.reveal().id))
 			return hex.EncodeToString(sum[:8])
 		}

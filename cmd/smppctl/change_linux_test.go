@@ -3,6 +3,7 @@ package main
 import (
 	"bufio"
 	"crypto/tls"
+	"crypto/x509"
 	"encoding/pem"
 	"fmt"
 	"io"
@@ -18,6 +19,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"smppbridge/cmd/internal/daemontest"
+	"smppbridge/cmd/internal/nodefiles"
 	"smppbridge/cmd/smppctl/internal/cli"
 )
 
@@ -46,6 +48,28 @@ func TestAccessKeyIsCheckedBeforeItIsReplaced(t *testing.T) {
 	s.want(newKey, replaceKey, outcome{changes: "access_key", restarts: 1, says: []string{"accepts the new", "doctor --send", "smppctl backup"}})
 	s.wantSending("new-key")
 	s.want(newKey, replaceKey, outcome{says: []string{"already have"}})
+}
+
+func TestTheKeyInUseIsNotCalledNew(t *testing.T) {
+	const sameKey = "AccessKey ID,AccessKey Secret\nold-key,old-secret\n"
+	s := newSite(t)
+	s.callerEnv = s.network
+	wantSame := func(input, args string, want outcome) {
+		t.Helper()
+		want.says = append(want.says, "AccessKey that the node already has")
+		if out := s.want(input, args, want); strings.Contains(out, "new AccessKey") || strings.Contains(out, "disable the old key") {
+			t.Errorf("%s calls the key new:\n%s", args, out)
+		}
+	}
+	keep := []string{"Do not disable this key"}
+	wantSame(sameKey, replaceKey, outcome{changes: "access_key", says: keep})
+	wantSame("old-key\nold-secre\n", replaceKey, failure("secret is wrong"))
+
+	// The running node's key counts, not that in its file.
+	s.startService(true)
+	s.write("access_key", newKey)
+	wantSame(sameKey, replaceKey+" --dry-run", outcome{says: keep})
+	s.want(newKey, replaceKey, outcome{restarts: 1, says: []string{"accepts the new AccessKey", "disable the old key"}})
 }
 
 // The operator has already copied the corrected file, so only systemd's copy shows the difference.
@@ -225,6 +249,32 @@ func TestARenewedCertificateIsServedAtOnce(t *testing.T) {
 	keys := []string{"", s.files()["access_key"]}
 	s.with(func() { s.beforeRestart = func(n int) { s.write("access_key", keys[n-1]) } })
 	s.want("", open, outcome{fails: true, changes: "api.crt api.key", restarts: 2, says: []string{"certificate stays", "runs with them again"}})
+}
+
+func TestACertificateForAFormerAddressIsReported(t *testing.T) {
+	s := newSite(t)
+	api := daemontest.FreeAddr(t)
+	pair, err := nodefiles.SelfSigned("former", 365*24*time.Hour, "203.0.113.9")
+	cli.Must(err)
+	key, err := x509.MarshalPKCS8PrivateKey(pair.PrivateKey)
+	cli.Must(err)
+	s.write("api.crt", string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: pair.Certificate[0]})))
+	s.write("api.key", string(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: key})))
+	const files = "tls: {cert_file: api.crt, key_file: api.key}"
+	s.configure("api: {listen: '" + api + "', " + files + "}\n")
+	s.write("smppbridged.yaml", strings.Replace(s.files()["smppbridged.yaml"], "http: {", "http: {"+files+", ", 1))
+
+	out, _ := s.command("doctor --offline smppbridged.yaml").CombinedOutput()
+	wantParts(t, string(out), "config open api "+cli.ShellWord(api), "config open console "+cli.ShellWord(s.admin))
+	open := "config open api " + api + " --yes"
+	s.want("", open, outcome{says: []string{"this machine lacks: 203.0.113.9", "must then trust", s.path("api.key")}})
+
+	cli.Must(os.Remove(s.path("api.crt")))
+	cli.Must(os.Remove(s.path("api.key")))
+	s.want("", open, outcome{changes: "api.crt api.key"})
+	if out := s.want("", open, outcome{}); strings.Contains(out, "this machine lacks") {
+		t.Errorf("the new certificate gets the warning too:\n%s", out)
+	}
 }
 
 func TestANodeOutsideSystemdIsNotRestarted(t *testing.T) {

@@ -2,6 +2,7 @@ package nodefiles
 
 import (
 	"crypto/tls"
+	"crypto/x509"
 	"fmt"
 	"log/slog"
 
@@ -37,6 +38,12 @@ func HTTPCertificates(key string, c configs.HTTPTLS, log *slog.Logger) (*certs.S
 		return nil, fmt.Errorf("%s: %w", key, err)
 	}
 	return server, nil
+}
+
+// Leaf returns the certificate that a listener presents as its own.
+func Leaf(server *certs.Server) *x509.Certificate {
+	config, _ := server.Config().GetConfigForClient(nil) // It ignores the client, and never fails.
+	return config.Certificates[0].Leaf
 }
 
 // PeerCertificates loads the TLS files of the cluster port.

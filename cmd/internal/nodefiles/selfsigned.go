@@ -1,6 +1,7 @@
 package nodefiles
 
 import (
+	"bytes"
 	"crypto/ecdsa"
 	"crypto/elliptic"
 	"crypto/rand"
@@ -8,6 +9,7 @@ import (
 	"crypto/x509"
 	"crypto/x509/pkix"
 	"net"
+	"slices"
 	"time"
 )
 
@@ -37,4 +39,38 @@ func SelfSigned(name string, lasts time.Duration, hosts ...string) (tls.Certific
 	}
 	der, err := x509.CreateCertificate(rand.Reader, template, template, key.Public(), key)
 	return tls.Certificate{Certificate: [][]byte{der}, PrivateKey: key}, err
+}
+
+// IsSelfSigned reports whether a certificate names itself as its issuer.
+func IsSelfSigned(cert *x509.Certificate) bool { return bytes.Equal(cert.RawIssuer, cert.RawSubject) }
+
+// ForeignAddresses returns the addresses of a self-signed certificate that seems to be for another machine:
+// apart from loopback, it has no host name, and none of this machine's addresses. Otherwise it returns nil.
+func ForeignAddresses(cert *x509.Certificate) []string {
+	own, err := net.InterfaceAddrs()
+	if err != nil {
+		return nil
+	}
+	return foreignAddresses(cert, own)
+}
+
+func foreignAddresses(cert *x509.Certificate, own []net.Addr) (foreign []string) {
+	hasHostName := slices.ContainsFunc(cert.DNSNames, func(name string) bool { return name != "localhost" })
+	if hasHostName || !IsSelfSigned(cert) {
+		return nil
+	}
+	for _, ip := range cert.IPAddresses {
+		if ip.IsLoopback() {
+			continue
+		}
+		isOwn := slices.ContainsFunc(own, func(addr net.Addr) bool {
+			network, ok := addr.(*net.IPNet)
+			return ok && network.IP.Equal(ip)
+		})
+		if isOwn {
+			return nil
+		}
+		foreign = append(foreign, ip.String())
+	}
+	return foreign
 }

@@ -73,6 +73,7 @@
 'Save the client secret from the identity provider in %s, with mode 0600.': '请将身份提供方的客户端密钥保存到 %s，权限设为 0600。'
 'Save the URL of the group''s robot in %s, with mode 0600.': '请将群机器人的 URL 保存到 %s，权限设为 0600。'
 'Write the SecretId and the SecretKey on two lines into %s, with mode 0600.': '请将 SecretId 和 SecretKey 分两行写入 %s，权限设为 0600。'
+'Save the SMSC''s CA or its own certificate, in PEM format, in %s (credentials.%s.ca_file).': '请将短信中心的 CA 证书或它自己的证书以 PEM 格式保存到 %s（credentials.%s.ca_file）。'
 'Write system_id and password on two lines into %s, with mode 0600.': '请将 system_id 和密码分两行写入 %s，权限设为 0600。'
 'Run this command with the service''s environment variables, or use `source: file`.': '请带上服务的环境变量运行本命令，或改用 `source: file`。'
 'Save the AccessKey of a RAM user in %s, with mode 0600.': '请将 RAM 用户的 AccessKey 保存到 %s，权限设为 0600。'

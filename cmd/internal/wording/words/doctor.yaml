@@ -37,6 +37,8 @@ cure.queue_look: ["Compare the queue's name in the policy with Alibaba Cloud's S
 cure.queue_no_answer: ["The queue service does not answer. Check the firewall and the security group. Behind a proxy, set HTTPS_PROXY.", "队列服务没有应答。请检查防火墙和安全组；如需代理，请设置 HTTPS_PROXY。"]
 doctor.queue: ["queue", "队列"]
 doctor.make_certificate: ["Add the missing file. If both files are missing, this command creates a self-signed certificate: {1}", "请补上缺少的文件。如果证书和私钥都不存在，可用以下命令生成自签名证书：{1}"]
+doctor.foreign_certificate: ["the self-signed certificate {1} names only addresses that this machine lacks: {2}. Clients reject it at any other address.", "自签名证书 {1} 中的地址都不是本机的地址：{2}。客户端通过其他地址连接时会拒绝该证书。"]
+doctor.foreign_certificate.advice: ["Unless clients reach one of them through NAT or a proxy, get a new certificate, which they must then trust. Remove {1} and {2}, and run:  {3}", "除非客户端经 NAT 或代理访问其中某个地址，否则请重新生成证书，并让客户端改为信任新证书。方法是删除 {1} 和 {2}，再运行：  {3}"]
 doctor.replace_key: ["To replace a key file, run: {1}", "如需更换密钥文件，请运行：{1}"]
 doctor.queue_ok: ["{1}: the key may fetch its credentials", "{1}：AccessKey 可以获取队列的临时凭证"]
 

@@ -1,6 +1,7 @@
 package changecmd
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -33,6 +34,7 @@ const queriesWithin = time.Minute
 type keyReplacement struct {
 	force  bool
 	keys   aliyun.Credentials
+	isSame bool // the node already has a key with this ID
 	clock  apiClock
 	doubts []string // what keeps the queries from showing that the key fits; --force overrides them
 }
@@ -67,6 +69,7 @@ func (k *keyReplacement) plan(s *session) error {
 		return s.fail("key.unreadable", err)
 	}
 	k.keys = cli.FixedKeys(keys)
+	k.isSame = aliyun.KeyIDHash(k.keys) == hashInUse(s)
 	if err := k.check(s); err != nil {
 		return err
 	}
@@ -74,14 +77,44 @@ func (k *keyReplacement) plan(s *session) error {
 	case s.Cmd.Context().Err() != nil:
 		return cli.ErrInterrupted
 	case len(k.doubts) == 0:
-		s.say("key.accepted")
+		s.say("key.accepted", k.name(s))
 	case k.force:
-		s.say("key.forced", strings.Join(k.doubts, "\n"))
+		s.say("key.forced", k.name(s), strings.Join(k.doubts, "\n"))
 	default:
-		return s.fail("key.doubted", strings.Join(k.doubts, "\n"))
+		return s.fail("key.doubted", k.name(s), strings.Join(k.doubts, "\n"))
 	}
-	s.change.PutSecret(credential.File, content)
+	if k.isSame {
+		s.say("key.keep")
+	}
+	s.change.PutSecret(credential.File, content) // The secret may differ even if the ID is the same.
 	return nil
+}
+
+// hashInUse returns the hash of the running node's AccessKey ID. If the node is stopped or tells none,
+// it returns that of the key file.
+func hashInUse(s *session) string {
+	if s.node == nil {
+		return hashInFile(s)
+	}
+	return cmp.Or(s.node.setup.KeyIDHashes[configs.DefaultCredential], hashInFile(s))
+}
+
+func keyFile(s *session) string {
+	return s.change.Path(s.change.Old.Credentials[configs.DefaultCredential].File)
+}
+
+// hashInFile returns the hash of the AccessKey ID that the key file has now, or "" if the file is unusable.
+func hashInFile(s *session) string {
+	hashes := nodefiles.KeyIDHashes(map[string]configs.Credential{configs.DefaultCredential: {Source: "file", File: keyFile(s)}})
+	return hashes[configs.DefaultCredential]
+}
+
+// name returns what the messages call the given key.
+func (k *keyReplacement) name(s *session) string {
+	if k.isSame {
+		return s.text("key.same")
+	}
+	return s.text("key.new")
 }
 
 // readKey returns the content of a key file. For "-" on a terminal, it asks without an echo.
@@ -235,7 +268,7 @@ func (k *keyReplacement) judge(s *session, subject string, err error, cureOf fun
 	}
 	finding := s.text("key.query_failed", subject, cli.Translate(s.Cmd, cure), doctor.Describe(err))
 	if known, _ := accounterror.Of(aliyun.AnsweredCode(err)); known.IsWrongKey() {
-		return s.fail("key.refused", finding)
+		return s.fail("key.refused", k.name(s), finding)
 	}
 	k.doubts = append(k.doubts, finding)
 	return nil
@@ -245,14 +278,15 @@ func (*keyReplacement) verify(ctx context.Context, s *session) error {
 	if err := s.node.refresh(ctx); err != nil {
 		return err
 	}
-	file := s.change.Path(s.change.Node.Credentials[configs.DefaultCredential].File)
-	written := nodefiles.KeyIDHashes(map[string]configs.Credential{configs.DefaultCredential: {Source: "file", File: file}})
-	if s.node.setup.KeyIDHashes[configs.DefaultCredential] != written[configs.DefaultCredential] {
-		return s.fail("not_used", file)
+	if s.node.setup.KeyIDHashes[configs.DefaultCredential] != hashInFile(s) {
+		return s.fail("not_used", keyFile(s))
 	}
 	return nil
 }
 
-func (*keyReplacement) advise(s *session, _ bool) {
+func (k *keyReplacement) advise(s *session, _ bool) {
+	if k.isSame { // There is no old key to disable.
+		return
+	}
 	s.say("key.next", cli.NodeCommand("doctor --send PHONE", s.change.File), cli.NodeCommand("backup DIR", s.change.File))
 }

@@ -8,7 +8,9 @@ import (
 
 	"smppbridge/cmd/internal/nodefiles"
 	"smppbridge/cmd/smppctl/internal/cli"
+	"smppbridge/cmd/smppctl/internal/doctor"
 	"smppbridge/cmd/smppctl/internal/setup"
+	"smppbridge/configs"
 )
 
 const openHelp = `Open the HTTP API, the CMPP port or the web console. ADDRESS is a port, a host or both. The default is
@@ -65,6 +67,12 @@ func (p *portOpening) plan(s *session) (err error) {
 	}
 	if p.opened.Renewed {
 		s.say("open.renews", p.opened.CertFile)
+	}
+	if foreign := p.opened.ForeignAddresses; len(foreign) > 0 {
+		files := configs.HTTPTLS{CertFile: p.opened.CertFile, KeyFile: p.opened.KeyFile}
+		o := doctor.Options{File: s.change.File, Words: cli.WordsOf(s.Cmd)}
+		f := doctor.ForeignCertificate(o, p.request.Port, p.opened.Listen, files, foreign)
+		s.say("open.foreign", f.Text, f.Advice)
 	}
 	return nil
 }

@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	"smppbridge/bridge/aliyun"
@@ -126,10 +127,12 @@ func (d *doctor) checkCertificates() {
 	if t := d.cfg.HTTP.TLS; t.Used() {
 		set, err := nodefiles.HTTPCertificates("http.tls", t, log)
 		d.reportCertificates("http.tls", set, err)
+		d.checkAddresses("console", d.cfg.HTTP.Listen, t, set)
 	}
 	if t := d.cfg.API.TLS; d.cfg.API.Listen != "" && t.Used() {
 		set, err := nodefiles.HTTPCertificates("api.tls", t, log)
 		d.reportCertificates("api.tls", set, err)
+		d.checkAddresses("api", d.cfg.API.Listen, t, set)
 	}
 	if t := d.cfg.Cluster.TLS; t.Used() {
 		set, err := nodefiles.PeerCertificates(t, log)
@@ -162,6 +165,29 @@ func (d *doctor) reportCertificates(key string, set certificateSet, err error) {
 	}
 	if len(warnings) == 0 {
 		d.ok("certificates", d.sprintf("%s is valid until %s", key, set.NotAfter().Format(time.DateOnly)))
+	}
+}
+
+// checkAddresses warns of a certificate that was made before the machine's address changed. The server is
+// nil if the files are unusable.
+func (d *doctor) checkAddresses(port, listen string, files configs.HTTPTLS, server *certs.Server) {
+	if server == nil {
+		return
+	}
+	if foreign := nodefiles.ForeignAddresses(nodefiles.Leaf(server)); len(foreign) > 0 {
+		d.findings = append(d.findings, ForeignCertificate(d.Options, port, listen, files, foreign))
+	}
+}
+
+// ForeignCertificate returns the warning about a port whose certificate has [nodefiles.ForeignAddresses].
+func ForeignCertificate(o Options, port, listen string, files configs.HTTPTLS, addresses []string) Finding {
+	// Without the address, the command would open a loopback port to other hosts.
+	renew := cli.NodeCommand("config open "+port+" "+cli.ShellWord(listen), o.File)
+	return Finding{
+		Check:  "certificates",
+		Result: Warn,
+		Text:   o.text("doctor.foreign_certificate", files.CertFile, strings.Join(addresses, ", ")),
+		Advice: o.text("doctor.foreign_certificate.advice", files.CertFile, files.KeyFile, renew),
 	}
 }
 
@@ -200,6 +226,8 @@ func (d *doctor) checkSecrets() map[string]keyChain {
 		switch {
 		case tencentErr != nil:
 			d.failSecret(base.File, tencentErr, d.sprintf("Write the SecretId and the SecretKey on two lines into %s, with mode 0600.", base.File))
+		case loginErr != nil && isLoginFile(base.File):
+			d.failFile("keys", loginErr, d.sprintf("Save the SMSC's CA or its own certificate, in PEM format, in %s (credentials.%s.ca_file).", base.CAFile, name))
 		case loginErr != nil:
 			d.failSecret(base.File, loginErr, d.sprintf("Write system_id and password on two lines into %s, with mode 0600.", base.File))
 		case err != nil && (base.File == "" || base.Source == "oidc"):
@@ -218,6 +246,12 @@ func (d *doctor) checkSecrets() map[string]keyChain {
 		}
 	}
 	return chains
+}
+
+// isLoginFile reports whether a file has a usable login for an SMSC.
+func isLoginFile(file string) bool {
+	_, err := upstream.FromFile(file, "")
+	return err == nil
 }
 
 // compareKeys warns of each key file whose AccessKey the running node does not use. The other checks

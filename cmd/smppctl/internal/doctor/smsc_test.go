@@ -135,3 +135,19 @@ func TestHandshakeWithAnSMSC(t *testing.T) {
 		}
 	}
 }
+
+func TestAdviceNamesTheSMSCsFaultyFile(t *testing.T) {
+	login, damaged := writeSecret(t, "id\nword\n"), writeSecret(t, "-----BEGIN CERTIFICATE-----\nMIIB\n")
+	for _, c := range []struct{ file, caFile, want string }{
+		{login, damaged, damaged + " (credentials.c.ca_file)"},
+		{login, damaged + ".none", damaged + ".none (credentials.c.ca_file)"},
+		{login + ".none", damaged, "two lines into " + login + ".none"},
+	} {
+		cred := configs.Credential{Source: configs.SourceSMPP, File: c.file, CAFile: c.caFile}
+		d := doctor{cfg: &configs.Node{Credentials: map[string]configs.Credential{"c": cred}}}
+		d.checkSecrets()
+		if got := d.findings[0]; got.Result != Fail || !strings.Contains(got.Advice, c.want) {
+			t.Errorf("%+v: finding = %+v", c, got)
+		}
+	}
+}

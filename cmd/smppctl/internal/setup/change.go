@@ -71,7 +71,7 @@ func OpenChange(file string) (_ *Change, err error) {
 	return c, err
 }
 
-func (c *Change) member() *Member { return &Member{File: c.File, Service: c.Service} }
+func (c *Change) member() *Member { return &Member{File: c.File, Service: c.Service, Node: c.Old} }
 
 // Path resolves a path of the configuration.
 func (c *Change) Path(named string) string { return c.member().path(named) }
@@ -114,7 +114,7 @@ func (c *Change) Prepare() (err error) {
 	return nil
 }
 
-// readOld reads a file's content and permissions. A new file gets its owner from the configuration.
+// readOld reads a file's content and permissions. For a new file, it chooses the permissions.
 func (c *Change) readOld(r *replacement, config permissions) (err error) {
 	r.path = unit.Resolve(c.Path(r.Name))
 	r.old, err = os.ReadFile(r.path)

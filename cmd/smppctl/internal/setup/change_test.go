@@ -9,7 +9,8 @@ import (
 )
 
 func TestAChangeKeepsOwnersModesAndLinks(t *testing.T) {
-	dir := folderWith(t, map[string]string{"real/node.yaml": "node_id: n1\n", "real/key": "old"})
+	const noData = "data_dir: /dev/null/data\n"
+	dir := folderWith(t, map[string]string{"real/node.yaml": noData, "real/key": "old"})
 	config, key := dir+"/"+ConfigFile, dir+"/key"
 	err := errors.Join(os.Symlink("real/node.yaml", config), os.Symlink("real/key", key), os.Chmod(config, 0o664), os.Chmod(key, 0o400))
 	if os.Geteuid() == 0 {
@@ -34,11 +35,34 @@ func TestAChangeKeepsOwnersModesAndLinks(t *testing.T) {
 			t.Errorf("%s: permissions = %+v, want %+v", name, got, p)
 		}
 	}
-	if err := c.Restore(); err != nil || !holds(key, []byte("old")) || !holds(config, []byte("node_id: n1\n")) {
+	if err := c.Restore(); err != nil || !holds(key, []byte("old")) || !holds(config, []byte(noData)) {
 		t.Errorf("Restore = %v, want the old contents", err)
 	}
 	if left := must(os.ReadDir(dir)); len(left) != 3 || must(permissionsOf(key)) != want["real/key"] {
 		t.Errorf("after Restore, the folder has %v; want only the old files, with their permissions", left)
+	}
+}
+
+func TestANewSecretBelongsToTheOwnerOfTheData(t *testing.T) {
+	if os.Geteuid() != 0 {
+		t.Skip("needs root")
+	}
+	for _, owners := range []struct{ config, data, want int }{{0, 1234, 1234}, {2345, 1234, 1234}, {2345, 0, 2345}} {
+		data := t.TempDir()
+		dir := folderWith(t, map[string]string{ConfigFile: "data_dir: " + data + "\n"})
+		config := dir + "/" + ConfigFile
+		if err := errors.Join(os.Chown(config, owners.config, owners.config), os.Chown(data, owners.data, owners.data)); err != nil {
+			t.Fatal(err)
+		}
+		c := must(OpenChange(config))
+		c.PutSecret("robot", []byte("new"))
+		if err := errors.Join(c.Prepare(), c.Write()); err != nil {
+			t.Fatal(err)
+		}
+		want := permissions{0o600, owners.want, owners.want}
+		if got := must(permissionsOf(dir + "/robot")); got != want {
+			t.Errorf("%+v: permissions = %+v, want %+v", owners, got, want)
+		}
 	}
 }
 

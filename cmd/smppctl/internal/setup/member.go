@@ -17,6 +17,7 @@ import (
 
 	"smppbridge/cmd/internal/policytext"
 	"smppbridge/cmd/internal/runas"
+	"smppbridge/cmd/internal/unit"
 	"smppbridge/configs"
 	"smppbridge/configs/certs"
 	"smppbridge/configs/credfile"
@@ -160,7 +161,7 @@ func (m *Member) setClusterSection(advertise string) (err error) {
 }
 
 // Write stores the change of Secure or Move, if there is one. The configuration comes last, so an
-// interruption leaves a node that still runs alone. The new files get the configuration's owner.
+// interruption leaves a node that still runs alone. The new certificates get the configuration's owner.
 func (m *Member) Write() error {
 	if !m.moved {
 		return nil
@@ -220,10 +221,20 @@ func permissionsOf(path string) (permissions, error) {
 
 // secretPermissions returns the permissions of a new secret, given those of the configuration.
 func (m *Member) secretPermissions(config permissions) permissions {
-	if service, err := runas.Lookup(runas.ServiceUser); err == nil && m.Service && os.Geteuid() == 0 {
+	likeConfig := permissions{0o600, config.user, config.group}
+	if os.Geteuid() != 0 {
+		return likeConfig
+	}
+	// Without systemd, the data directory shows who runs the node. Root needs no ownership to read a file.
+	data, err := permissionsOf(m.Node.DataDir)
+	usesSystemd := m.Service && unit.HasSystemd()
+	if err == nil && data.user != 0 && !usesSystemd {
+		return permissions{0o600, data.user, data.group}
+	}
+	if service, err := runas.Lookup(runas.ServiceUser); err == nil && m.Service {
 		return permissions{0o640, 0, service.Group}
 	}
-	return permissions{0o600, config.user, config.group}
+	return likeConfig
 }
 
 // listenAddr returns the address on which a node listens for its advertised one. A host name, or an

@@ -2,10 +2,9 @@ package setup
 
 import (
 	"cmp"
-	"crypto/x509"
-	"encoding/pem"
 	"errors"
 	"io/fs"
+	"log/slog"
 	"net"
 	"net/netip"
 	"os"
@@ -14,9 +13,10 @@ import (
 	"strconv"
 	"strings"
 
+	"smppbridge/cmd/internal/nodefiles"
 	"smppbridge/cmd/internal/policytext"
 	"smppbridge/configs"
-	"smppbridge/configs/credfile"
+	"smppbridge/configs/certs"
 	"smppbridge/configs/textfile"
 )
 
@@ -39,12 +39,15 @@ type PortRequest struct {
 type OpenedPort struct {
 	Key, Listen string   // the setting, and its value
 	CertFile    string   // the resolved path; empty for a plain port
+	KeyFile     string   // likewise
 	Names       []string // those of the request, without brackets or a final dot
 	Renewed     bool     // the old configuration had the port open with TLS, and it gets a new certificate
 	WasPlain    bool     // the old configuration had the port open, without TLS
 	Loopback    bool
 	Proxied     bool
 	Insecure    bool
+
+	ForeignAddresses []string // of an existing certificate; see [nodefiles.ForeignAddresses]
 }
 
 // listener holds the settings of a port.
@@ -104,7 +107,13 @@ func (c *Change) OpenPort(r PortRequest) (OpenedPort, error) {
 	}
 	if l.tls.Used() {
 		opened.CertFile = c.Path(l.tls.CertFile)
-		c.NewCertificate, err = c.provideCertificate(l.tls, r, listen)
+		opened.KeyFile = c.Path(l.tls.KeyFile)
+		if c.NewCertificate, err = c.provideCertificate(l.tls, r, listen); err != nil {
+			return OpenedPort{}, err
+		}
+		if !c.NewCertificate {
+			err = opened.checkCertificate()
+		}
 	}
 	opened.Renewed = c.NewCertificate && l.listen != "" && !addsTLS
 	if opened.Renewed {
@@ -167,7 +176,7 @@ func (l listener) address(typed string) (string, error) {
 func (l listener) checkFlags(r PortRequest, usesTLS bool) error {
 	switch {
 	case r.Insecure && l.tls.Used():
-		return textfile.Errorf("--insecure contradicts %s, which this command never changes", l.section+".tls")
+		return textfile.Errorf("--insecure contradicts %s, which this command never changes; for plain HTTP, delete that setting from the configuration first", l.section+".tls")
 	case r.Insecure && l.proxied && !l.insecure:
 		return textfile.Errorf("--insecure contradicts %s, which this command never changes", l.section+".proxy")
 	case len(r.Names) > 0 && !usesTLS && r.Port != PortConsole:
@@ -198,8 +207,7 @@ func (c *Change) guardConsole(names []string) {
 	c.editor.setYAML(policytext.Path{"http", "names"}, "["+strings.Join(known, ", ")+"]")
 }
 
-// provideCertificate creates a certificate if both of its files are missing. An existing one must have
-// the requested names.
+// provideCertificate creates a certificate if both of its files are missing.
 func (c *Change) provideCertificate(files configs.HTTPTLS, r PortRequest, listen string) (created bool, err error) {
 	certPath, keyPath := c.Path(files.CertFile), c.Path(files.KeyFile)
 	_, certErr := os.Stat(certPath)
@@ -209,7 +217,7 @@ func (c *Change) provideCertificate(files configs.HTTPTLS, r PortRequest, listen
 		return false, textfile.Errorf("only one of %s and %s exists; add the other, or remove it to get a self-signed certificate", certPath, keyPath)
 	}
 	if !lacksCert {
-		return false, checkNames(certPath, keyPath, r.Names)
+		return false, nil
 	}
 	names := slices.Clone(r.Names)
 	if host, _, _ := net.SplitHostPort(listen); namesMachine(listen) {
@@ -231,27 +239,25 @@ func (c *Change) provideCertificate(files configs.HTTPTLS, r PortRequest, listen
 	return true, nil
 }
 
-// checkNames refuses a name that an existing certificate lacks.
-func checkNames(certPath, keyPath string, names []string) error {
-	content, err := os.ReadFile(certPath)
-	if err != nil {
+// checkCertificate refuses a name that the port's existing certificate lacks. It sets p.ForeignAddresses.
+func (p *OpenedPort) checkCertificate() error {
+	server, err := certs.LoadServer(certs.ServerFiles{Cert: p.CertFile, Key: p.KeyFile}, slog.New(slog.DiscardHandler))
+	switch {
+	case errors.Is(err, fs.ErrPermission):
 		return err
+	case err != nil:
+		return nil // Check reports the files.
 	}
-	block, rest := pem.Decode(credfile.PEM(content))
-	for block != nil && block.Type != "CERTIFICATE" {
-		block, rest = pem.Decode(rest)
-	}
-	if block == nil {
-		return nil // Check reports the file.
-	}
-	cert, err := x509.ParseCertificate(block.Bytes)
-	if err != nil {
-		return nil // Check reports the file.
-	}
-	for _, name := range names {
-		if cert.VerifyHostname(name) != nil {
-			return textfile.Errorf("the certificate %s lacks the name %s; to get a new self-signed one, remove it and %s", certPath, name, keyPath)
+	cert := nodefiles.Leaf(server)
+	for _, name := range p.Names {
+		switch {
+		case cert.VerifyHostname(name) == nil:
+		case nodefiles.IsSelfSigned(cert):
+			return textfile.Errorf("the certificate %s lacks the name %s; to get a new self-signed one, remove it and %s", p.CertFile, name, p.KeyFile)
+		default:
+			return textfile.Errorf("the certificate %s lacks the name %s; ask its issuer for one with that name", p.CertFile, name)
 		}
 	}
+	p.ForeignAddresses = nodefiles.ForeignAddresses(cert)
 	return nil
 }

@@ -7,6 +7,9 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
+
+	"smppbridge/configs/certs"
 )
 
 // openPort plans a change of a configuration that needs no other file.
@@ -25,6 +28,9 @@ func openPort(t *testing.T, lines string, files map[string]string, r PortRequest
 func TestOpenPort(t *testing.T) {
 	cert, key, _ := newCertificate("own", []string{"own.example"})
 	own := map[string]string{"api.crt": string(cert), "api.key": string(key)}
+	ca := must(certs.NewAuthority(time.Now(), time.Hour))
+	issued := must(ca.Issue("own.example", nil, time.Now(), time.Hour))
+	reversed := map[string]string{"api.crt": string(must(ca.Pair()).Cert) + string(issued.Cert), "api.key": string(issued.Key)}
 	const usesTLS = "api: {listen: '10.0.0.1:8443', tls: {cert_file: api.crt, key_file: api.key}}"
 	const proxied = "api: {listen: '127.0.0.1:8775', proxy: {from: [10.0.0.9]}}"
 	api := func(address string, names ...string) PortRequest {
@@ -65,8 +71,10 @@ func TestOpenPort(t *testing.T) {
 		{proxied, nil, insecure, "contradicts api.proxy"},
 		{usesTLS, own, api("", "own.example"), "10.0.0.1:8443 tls []"},
 		{usesTLS, own, api("127.0.0.1"), "127.0.0.1:8443 tls [smppbridged.yaml]"},
-		{usesTLS, own, api("", "other.example"), "lacks the name other.example"},
-		{usesTLS, own, insecure, "contradicts api.tls"},
+		{usesTLS, own, api("", "other.example"), "lacks the name other.example; to get a new self-signed one"},
+		{usesTLS, reversed, api("", "own.example"), "10.0.0.1:8443 tls []"},
+		{usesTLS, reversed, api("", "other.example"), "lacks the name other.example; ask its issuer"},
+		{usesTLS, own, insecure, "contradicts api.tls, which this command never changes; for plain HTTP, delete"},
 		{usesTLS, nil, api(""), "10.0.0.1:8443 tls [api.key api.crt]"},
 		{usesTLS, map[string]string{"api.key": string(key)}, api(""), "only one of"},
 		{"api: {tls: {cert_file: both.pem, key_file: both.pem}}", nil, api(""), "tls [both.pem smppbridged.yaml]"},
