@@ -1,6 +1,7 @@
 #!/bin/sh
 # Completes an installation or an upgrade: creates the user, its folders and the missing files in
-# /etc/smppbridge, and restarts a running node. It never changes an existing configuration file.
+# /etc/smppbridge, and restarts a running node, unless the node works and its files are invalid.
+# It never changes an existing configuration file.
 set -eu
 umask 022
 share=$(cd "$(dirname "$0")" && pwd)
@@ -12,6 +13,42 @@ has_systemd() { [ -d /run/systemd/system ]; }
 systemd_before() { [ "$(systemctl --version 2>/dev/null | sed -n '1s/^systemd \([0-9]*\).*/\1/p')" -lt "$1" ] 2>/dev/null; }
 share_secret() { chgrp smppbridge "$1" && chmod g+r "$1"; }
 
+# say ENGLISH CHINESE prints Chinese only on a terminal that uses UTF-8.
+say() {
+	case ${LC_ALL:-${LC_MESSAGES:-${LANG:-}}} in zh_*.[Uu][Tt][Ff]*8)
+		if [ -t 1 ]; then shift; fi
+	esac
+	echo "$1"
+}
+name_upgrade_notes() {
+	say "The upgrade notes are in $share/manual/en/upgrade.md" "升级说明见：$share/manual/zh/upgrade.md"
+}
+
+# uses_usual_config reports whether the service reads $etc/smppbridged.yaml, which is also the node's default.
+uses_usual_config() {
+	command=$(systemctl show -p ExecStart smppbridged | sed -n 's/.*argv\[\]=\([^;]*\);.*/\1/p' | sed 's/--config=/--config /')
+	case $command in
+	*" --config $etc/smppbridged.yaml "*) true ;;
+	*" --config "*) false ;;
+	*"smppbridged run "*) true ;;
+	*) false ;;
+	esac
+}
+
+# exit_if_files_are_invalid spares a working node that could not start again. Another exit code than 0
+# would leave the package half installed.
+exit_if_files_are_invalid() {
+	if [ "$(systemctl is-active smppbridged)" != active ] || ! uses_usual_config; then return; fi
+	# An unattended upgrade can inherit the variable from its own service.
+	if env -u CREDENTIALS_DIRECTORY "$prefix/bin/smppctl" config check $etc/smppbridged.yaml; then return; fi
+	say "Warning: the node was not restarted, because it could not start with these files. The old program still runs." \
+		"警告：节点无法以当前的文件启动，因此没有重启，旧版程序仍在运行。"
+	say "Correct the error above. Then finish the upgrade, as root:" "请改正上面的错误，然后以 root 运行以下命令，完成升级："
+	echo "    '$share/setup'"
+	name_upgrade_notes
+	exit 0
+}
+
 running=false
 if has_systemd; then
 	case $(systemctl is-active smppbridged) in active | activating | reloading) running=true ;; esac
@@ -19,7 +56,10 @@ fi
 
 if ! grep -q '^smppbridge:' /etc/passwd; then
 	# A running node has a dynamic user of this name, which would prevent the permanent one.
-	if $running; then systemctl stop smppbridged; fi
+	if $running; then
+		exit_if_files_are_invalid
+		systemctl stop smppbridged
+	fi
 	if command -v systemd-sysusers >/dev/null; then
 		systemd-sysusers "$prefix/lib/sysusers.d/smppbridge.conf"
 	else
@@ -69,7 +109,7 @@ done
 for unit in /etc/systemd/system/smppbridged.service $copy; do
 	if [ -f $unit ] && ! grep -vxF "$mark" $unit | cmp -s - "$shipped"; then
 		echo "Warning: $unit hides the new unit. Move your changes into a drop-in, remove the file, and run:"
-		echo "    '$share/setup' && systemctl reenable smppbridged && systemctl restart smppbridged"
+		echo "    '$share/setup' && systemctl reenable smppbridged"
 	fi
 done
 
@@ -156,23 +196,20 @@ check_owner() {
 check_owner $data $data_drop_in
 check_owner $logs $logs_drop_in
 
-# say ENGLISH CHINESE prints Chinese only on a terminal that uses UTF-8.
-say() {
-	case ${LC_ALL:-${LC_MESSAGES:-${LANG:-}}} in zh_*.[Uu][Tt][Ff]*8)
-		if [ -t 1 ]; then shift; fi
-	esac
-	echo "$1"
-}
-
 if ! $running; then
 	say "smppbridge is installed. To try it with a simulated SMS API, run:" "smppbridge 已安装。用模拟器试用，请运行："
 	echo "    smppbridged dev"
 	say "To set up the service with an AccessKey of Alibaba Cloud, run:" "用阿里云的 AccessKey 初始化服务，请运行："
 	echo "    smppctl init --key-file AccessKey.csv"
 	say "The manual begins with $share/manual/en/start.md" "使用手册请从这里读起：$share/manual/zh/start.md"
-elif systemctl restart smppbridged; then
+	exit 0
+fi
+
+exit_if_files_are_invalid
+if systemctl restart smppbridged; then
 	say "The node was restarted. Before you upgrade the next node, run: smppctl cluster status --check" \
 		"节点已重启。升级下一个节点之前，请运行：smppctl cluster status --check"
 else
 	say "Warning: the node did not start. Run: journalctl -u smppbridged" "警告：节点未能启动。请运行：journalctl -u smppbridged"
 fi
+name_upgrade_notes

@@ -83,6 +83,15 @@ replace_with() {
 	under_binds ok dpkg --configure smppbridge
 }
 
+# is_spared PID ERROR expects install.log to explain why that process still sends.
+is_spared() {
+	grep -q "$2" install.log
+	grep -q "old program still runs" install.log
+	grep -q "$manual/upgrade.md" install.log
+	send
+	[ "$(property MainPID)" = "$1" ]
+}
+
 check_old_data() {
 	smppctl config check $etc/smppbridged.yaml
 	smppctl where 0000000001 | grep DELIVERED
@@ -145,6 +154,19 @@ step "kill -9, which cuts the binds in progress"
 under_binds 'ok|cut' kill -9 "$(property MainPID)"
 step "upgrade"
 replace_with smppbridge_*.deb
+
+step "an upgrade spares a node with a broken edit, and setup finishes it"
+pid=$(property MainPID)
+cp $etc/smppbridged.yaml unbroken.yaml
+printf 'cluster:\n  bootstrap: true\ncluster:\n  hold_version: true\n' >>$etc/smppbridged.yaml
+dpkg -i smppbridge_*.deb 2>&1 | tee install.log
+is_spared "$pid" 'smppbridged.yaml.*cluster'
+cat unbroken.yaml >$etc/smppbridged.yaml
+chmod 0600 $etc/policy.yaml
+/usr/share/smppbridge/setup 2>&1 | tee install.log
+is_spared "$pid" "cannot read $etc/policy.yaml"
+sed -n 's/^Run: //p' install.log | sh -ex
+under_binds ok /usr/share/smppbridge/setup
 
 step "drain closes the port, and a restart ends the drain"
 smppctl drain --force --grace 0s
@@ -219,7 +241,13 @@ if [ -d released ]; then
 	systemctl daemon-reload
 	systemctl enable --now smppbridged
 	send
-	dpkg -i smppbridge_*.deb | tee install.log
+	# The permanent user needs a stop of the node, which a broken edit must prevent too.
+	pid=$(property MainPID)
+	echo 'retension: 48h' >>$etc/smppbridged.yaml
+	dpkg -i smppbridge_*.deb 2>&1 | tee install.log
+	is_spared "$pid" retension
+	sed -i /retension/d $etc/smppbridged.yaml
+	/usr/share/smppbridge/setup | tee install.log
 	[ "$(readlink "/proc/$(property MainPID)/exe")" = /usr/bin/smppbridged ]
 	grep -q "hides the new unit" install.log
 	rm /etc/systemd/system/smppbridged.service

@@ -30,9 +30,9 @@ sim PUT faults -d '[{"kind": "report_withhold"}]'
 submit_moved # This one waits for its delivery report.
 wait_for sms_sent
 sim DELETE faults
-move_lines 1 | head -n 1 | sh -ex
+move_lines 1 | head -n 2 | sh -ex
 for _ in 1 2 3; do submit_moved; done # These wait in the queue.
-move_lines 1 | tail -n +2 | sh -ex
+move_lines 1 | tail -n +3 | sh -ex
 [ "$(stat -c %a /root/move.tar)" = 600 ]
 if systemctl -q is-enabled smppbridged; then false; fi
 
@@ -51,10 +51,12 @@ move_lines 4 | sh -ex
 [ -z "$(ls -A $data/)" ]
 [ ! -e /root/move.tar ]
 
-step "the manual's lines start the new server, which has another name and another number for the service's group"
+step "the manual's lines start the new server, which was started before, and has another name and group number"
 old_name=$(uname -n)
 new_server
 hostname new-server
+if systemctl start smppbridged 2>/dev/null; then false; fi # It has no AccessKey yet.
+[ "$(readlink $data)" = private/smppbridge ]
 mv copied.tar /root/move.tar
 move_lines 2 | sh -ex
 wait_for ready
@@ -84,5 +86,6 @@ smppctl backup --schedule=off
 systemctl stop smppbridged
 hostname "$old_name"
 remove_data
+rm -r $data.old /var/lib/private/smppbridge.old
 cat unscheduled.yaml >$etc/smppbridged.yaml
 umount /backup

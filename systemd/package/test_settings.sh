@@ -67,6 +67,7 @@ test_accesskey_replace() {
 
 	key_file new-key new-secret
 	is_repeatable accesskey replace key.csv
+	grep -q 'Do not disable this key' change.log
 	[ "$(owner_and_mode $etc/access_key)" = "$permissions" ]
 	accept_keys new
 	send
