@@ -56,23 +56,24 @@ func ParseKeys(content []byte) (Keys, error) {
 }
 
 // KeyIDHash returns a short hash of the ID of the AccessKey that c reads from a file. For an assumed
-// role, that is the key which assumes the role. The result is "" if there is no such key. A caller
-// that has read the file with [ParseKeys] can pass its own Credentials.
+// role, that is the key which assumes the role. The result is "" if there is no such key.
 func KeyIDHash(c Credentials) string {
 	switch c := c.(type) {
 	case *Temporary:
 		if role, ok := c.from.(*assumeRole); ok {
 			return KeyIDHash(role.base)
 		}
-	case nil, static: // They have no file.
-	default:
-		if keys, err := c.Keys(); err == nil && keys.reveal != nil {
+	case *keyFile, parsedKeyFile:
+		if keys, err := c.Keys(); err == nil {
 			sum := sha256.Sum256([]byte(keys.reveal().id))
 			return hex.EncodeToString(sum[:8])
 		}
 	}
 	return ""
 }
+
+// A parsedKeyFile holds the result of ParseKeys. Other Credentials of a caller may use the network.
+type parsedKeyFile interface{ IsParsedKeyFile() }
 
 // newKeyFile loads the file at path. The parse function extracts the AccessKey from the file's
 // contents.

@@ -74,3 +74,18 @@ func TestKeyFileKeepsThePaddingOfAToken(t *testing.T) {
 	}
 	wantKeys(t, c, "STS.a", "b=", "c+/d==")
 }
+
+// remoteKeys stands for a caller's own Credentials, which may use the network.
+type remoteKeys struct{ calls int }
+
+func (r *remoteKeys) Keys() (Keys, error) {
+	r.calls++
+	return keysOf("id", "secret", ""), nil
+}
+
+func TestKeyIDHashIgnoresOtherCredentials(t *testing.T) {
+	remote := new(remoteKeys)
+	if hash := KeyIDHash(remote); hash != "" || remote.calls > 0 {
+		t.Errorf("KeyIDHash = %q after %d calls of Keys, want no hash and no call", hash, remote.calls)
+	}
+}
