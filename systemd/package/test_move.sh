@@ -86,6 +86,6 @@ smppctl backup --schedule=off
 systemctl stop smppbridged
 hostname "$old_name"
 remove_data
-rm -r $data.old /var/lib/private/smppbridge.old
+rm -r /var/lib/private/smppbridge.old
 cat unscheduled.yaml >$etc/smppbridged.yaml
 umount /backup

@@ -1,6 +1,9 @@
 package manualtest
 
 import (
+	"errors"
+	"os"
+	"os/exec"
 	"regexp"
 	"strings"
 	"testing"
@@ -41,5 +44,29 @@ func TestRestartsAreChecked(t *testing.T) {
 		if got, want := strings.Count(translation, safeWay), strings.Count(page, safeWay); isTranslated && got < want {
 			t.Errorf("the translation of %s has %d links to node.md#restarts, want %d", name, got, want)
 		}
+	}
+}
+
+// A renamed link of systemd would lead to the moved data, so deleting the old directory would erase them.
+func TestTheMoveLeavesNoOldLinkToTheData(t *testing.T) {
+	if _, err := exec.LookPath("mountpoint"); err != nil {
+		t.Skip(err)
+	}
+	root := t.TempDir()
+	public, private := root+"/smppbridge", root+"/private/smppbridge"
+	if err := errors.Join(os.MkdirAll(private, 0o700), os.Symlink("private/smppbridge", public)); err != nil {
+		t.Fatal(err)
+	}
+	line := regexp.MustCompile(`(?m)^for d in .*`).FindString(readFiles(t, ".md")["cmd/manual/en/node.md"])
+	rename := exec.Command("sh", "-c", strings.ReplaceAll(line, "/var/lib/", ""))
+	rename.Dir = root
+	if out, err := rename.CombinedOutput(); err != nil {
+		t.Fatalf("%s: %v\n%s", line, err, out)
+	}
+	if _, err := os.Stat(private + ".old"); err != nil {
+		t.Errorf("the earlier data directory was not renamed: %v", err)
+	}
+	if target, err := os.Readlink(public + ".old"); err == nil {
+		t.Errorf("smppbridge.old is a link to %s, which will hold the moved data", target)
 	}
 }
