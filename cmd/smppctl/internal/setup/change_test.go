@@ -66,6 +66,15 @@ func TestANewSecretBelongsToTheOwnerOfTheData(t *testing.T) {
 	}
 }
 
+func TestTheOwnerOfAPrivateDirectoryGetsNoSecret(t *testing.T) {
+	const nobody = 65534
+	for dir, want := range map[string]bool{"/var/lib/private/sms": false, "/srv/sms": true} {
+		if got := ownerRunsNode(dir, nobody); got != want {
+			t.Errorf("%s: got %t, want %t", dir, got, want)
+		}
+	}
+}
+
 func TestAFailedWriteIsRestored(t *testing.T) {
 	dir := folderWith(t, map[string]string{ConfigFile: "node_id: n1\n", "first": "old", "gone/other": ""})
 	c := must(OpenChange(dir + "/" + ConfigFile))

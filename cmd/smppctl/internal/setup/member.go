@@ -225,16 +225,22 @@ func (m *Member) secretPermissions(config permissions) permissions {
 	if os.Geteuid() != 0 {
 		return likeConfig
 	}
-	// Without systemd, the data directory shows who runs the node. Root needs no ownership to read a file.
 	data, err := permissionsOf(m.Node.DataDir)
 	usesSystemd := m.Service && unit.HasSystemd()
-	if err == nil && data.user != 0 && !usesSystemd {
+	if err == nil && !usesSystemd && ownerRunsNode(m.Node.DataDir, data.user) {
 		return permissions{0o600, data.user, data.group}
 	}
 	if service, err := runas.Lookup(runas.ServiceUser); err == nil && m.Service {
 		return permissions{0o640, 0, service.Group}
 	}
 	return likeConfig
+}
+
+// ownerRunsNode reports whether the owner of a data directory is a user who needs the node's secrets.
+// Root needs no ownership to read a file. In systemd's private directory, the owner can be the user
+// nobody, or a number that another service gets later.
+func ownerRunsNode(dataDir string, owner int) bool {
+	return owner != 0 && !isInside("/var/lib/private", unit.Resolve(dataDir))
 }
 
 // listenAddr returns the address on which a node listens for its advertised one. A host name, or an
