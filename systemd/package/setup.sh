@@ -35,14 +35,14 @@ uses_usual_config() {
 	esac
 }
 
-# exit_if_files_are_invalid spares a working node that could not start again. Another exit code than 0
+# exit_if_files_are_invalid spares a working node that might not start again. Another exit code than 0
 # would leave the package half installed.
 exit_if_files_are_invalid() {
 	if [ "$(systemctl is-active smppbridged)" != active ] || ! uses_usual_config; then return; fi
 	# An unattended upgrade can inherit the variable from its own service.
 	if env -u CREDENTIALS_DIRECTORY "$prefix/bin/smppctl" config check $etc/smppbridged.yaml; then return; fi
-	say "Warning: the node was not restarted, because it could not start with these files. The old program still runs." \
-		"警告：节点无法以当前的文件启动，因此没有重启，旧版程序仍在运行。"
+	say "Warning: the node was not restarted, because its files fail the check. The old program still runs." \
+		"警告：节点的文件未通过检查，因此没有重启，旧版程序仍在运行。"
 	say "Correct the error above. Then finish the upgrade, as root:" "请改正上面的错误，然后以 root 运行以下命令，完成升级："
 	echo "    '$share/setup'"
 	name_upgrade_notes
