@@ -58,7 +58,7 @@ func checkConfig(cmd *cobra.Command, path string, noSecrets bool) error {
 		if err != nil {
 			return err
 		}
-		if err := checkServiceCanRead(cmd, path); err != nil {
+		if err := checkServiceCanRead(cmd, path, serviceOf(path)); err != nil {
 			return err
 		}
 	}
@@ -66,12 +66,16 @@ func checkConfig(cmd *cobra.Command, path string, noSecrets bool) error {
 	return err
 }
 
-// checkServiceCanRead tries the service's files as its user, because root can read them all.
-func checkServiceCanRead(cmd *cobra.Command, path string) error {
+// serviceOf returns the service that uses a configuration, or nil.
+func serviceOf(path string) *doctor.Service {
 	if !runas.IsServiceConfig(path) || !unit.HasSystemd() {
 		return nil
 	}
-	service := doctor.InstalledService()
+	return doctor.InstalledService()
+}
+
+// checkServiceCanRead tries the service's files as its user, because root can read them all.
+func checkServiceCanRead(cmd *cobra.Command, path string, service *doctor.Service) error {
 	isInUse := service != nil && (service.Active || service.Enabled)
 	if !isInUse {
 		return nil
