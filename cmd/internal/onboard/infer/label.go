@@ -1,7 +1,6 @@
 package infer
 
 import (
-	"maps"
 	"math/rand/v2"
 
 	"smppbridge/bridge/template"
@@ -34,7 +33,8 @@ type namePlace struct {
 // A draft does not count as shared for a name that dominates it, so a few tests cannot hide a signature.
 //
 // The dominant name may really be a label, such as [故障] beside a rare [恢复]. It keeps counting after the
-// operator has replaced it. Otherwise the rare name would be replaced next, and both texts would read alike.
+// operator has replaced it, whatever its share. Otherwise the rare name would be replaced next, and both texts
+// would read alike.
 func (s Signing) findLabels(texts []string) (map[string]bool, error) {
 	named := s.namedTexts(texts)
 	total := map[string]int{}
@@ -52,7 +52,6 @@ func (s Signing) findLabels(texts []string) (map[string]bool, error) {
 	}
 	shared := map[string]int{}
 	for _, counts := range places {
-		s.ignoreMinorFormer(counts)
 		if !isShared(counts) {
 			continue
 		}
@@ -131,12 +130,6 @@ func trialSample(named []namedText) []string {
 		}
 	}
 	return c.sample
-}
-
-// ignoreMinorFormer deletes the former signatures that do not dominate the counted texts.
-func (s Signing) ignoreMinorFormer(counts map[string]int) {
-	all := maps.Clone(counts)
-	maps.DeleteFunc(counts, func(name string, _ int) bool { return s.former[name] && !dominates(name, all) })
 }
 
 // isShared reports whether two names each have at least minTexts texts.

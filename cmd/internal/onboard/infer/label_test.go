@@ -83,17 +83,21 @@ func TestNamesThatShareADraftAreLabels(t *testing.T) {
 }
 
 func TestRareLabelSurvivesTheReplacementOfItsCounterpart(t *testing.T) {
-	for usual, want := range map[int]string{45: "", 44: "偏高"} {
+	// The other name is a signature only if it has 90% of the texts.
+	for _, tt := range []struct {
+		replaced, other int
+		want            string
+	}{{45, 5, ""}, {44, 5, ""}, {5, 5, ""}, {5, 44, ""}, {5, 45, "偏高"}} {
 		var texts []string
-		for i := range usual {
+		for i := range tt.replaced {
 			texts = append(texts, fmt.Sprintf("[正常]水泵%d的压力有变化，请留意。", i))
 		}
-		for i := range 5 {
+		for i := range tt.other {
 			texts = append(texts, fmt.Sprintf("[偏高]水泵%d的压力有变化，请留意。", i))
 		}
 		s, err := NewSigning(texts, []string{"青禾", "正常"}, "正常")
-		if got := strings.Join(s.Unlisted(), " "); err != nil || got != want {
-			t.Errorf("beside %d replaced names: signatures = %q, %v; want %q", usual, got, err, want)
+		if got := strings.Join(s.Unlisted(), " "); err != nil || got != tt.want {
+			t.Errorf("%d names beside %d replaced ones: signatures = %q, %v; want %q", tt.other, tt.replaced, got, err, tt.want)
 		}
 	}
 }
