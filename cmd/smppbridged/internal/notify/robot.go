@@ -8,6 +8,7 @@ import (
 	"crypto/sha256"
 	"encoding/base64"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net"
 	"net/http"
@@ -22,6 +23,12 @@ import (
 
 const answerWithin = 10 * time.Second
 
+// These error codes can mean that the time of a post's signature is wrong.
+const (
+	dingTalkSecurity = 310000
+	feishuSignature  = 19021
+)
+
 // Dial makes the connections to the robot. Nil means a net.Dialer.
 type Dial func(ctx context.Context, network, addr string) (net.Conn, error)
 
@@ -29,6 +36,11 @@ type Dial func(ctx context.Context, network, addr string) (net.Conn, error)
 type uncertainError struct{ error }
 
 func (e uncertainError) Unwrap() error { return e.error }
+
+// A signatureError is a refusal that a signature with another time may avoid.
+type signatureError struct{ error }
+
+func (e signatureError) Unwrap() error { return e.error }
 
 // post sends a text to the robot. It reads the robot's file each time, so a new URL needs no
 // restart. Its errors quote neither the URL nor the answer, which can repeat the URL.
@@ -46,7 +58,18 @@ func post(ctx context.Context, o Options, text string) error {
 	if o.Now == nil {
 		o.Now = time.Now
 	}
-	req, err := newRequest(ctx, robot, text, o.Now())
+	err = postSignedAt(ctx, client, robot, text, o.Now())
+	// The corrected clock may follow a gateway with a wrong Date header. Comparing it with the system
+	// clock would not show that, because both times have the same monotonic reading.
+	if _, refused := errors.AsType[signatureError](err); refused && robot.Secret != "" {
+		return postSignedAt(ctx, client, robot, text, time.Now())
+	}
+	return err
+}
+
+// postSignedAt makes one request to the robot.
+func postSignedAt(ctx context.Context, client *httpcall.Client, robot nodefiles.Robot, text string, now time.Time) error {
+	req, err := newRequest(ctx, robot, text, now)
 	if err != nil {
 		return textfile.Errorf("the robot's URL cannot be used")
 	}
@@ -63,7 +86,11 @@ func post(ctx context.Context, o Options, text string) error {
 	err = json.Unmarshal(resp.Body, &answer)
 	switch code := cmp.Or(answer.ErrCode, answer.Code, answer.StatusCode); {
 	case err == nil && code != nil && *code != 0:
-		return refusal(robot.Service, *code)
+		err := refusal(robot.Service, *code)
+		if *code == dingTalkSecurity || *code == feishuSignature {
+			return signatureError{err}
+		}
+		return err
 	case err != nil || code == nil || resp.Status != http.StatusOK:
 		err := textfile.Errorf("the answer is not from %s: HTTP status %d", robot.Service, resp.Status)
 		if resp.Status == http.StatusOK || resp.Status == http.StatusGatewayTimeout {
@@ -125,9 +152,9 @@ func refusal(service string, code int) error {
 // meaning explains the usual error codes, or returns nil. The three services use different numbers.
 func meaning(code int) error {
 	switch code {
-	case 310000:
+	case dingTalkSecurity:
 		return textfile.Errorf("check the robot's security settings: its secret, the keyword smppbridge, or this node's address; also check this node's clock")
-	case 19021:
+	case feishuSignature:
 		return textfile.Errorf("the secret or this node's clock is wrong")
 	case 19022:
 		return textfile.Errorf("the robot does not allow this node's address")

@@ -13,6 +13,7 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -107,6 +108,45 @@ func TestPost(t *testing.T) {
 		cause, _, _ := strings.Cut(chinese, "技术详情")
 		if !hanWord.MatchString(cause) || englishWords.MatchString(cause) || strings.Contains(chinese, "private") {
 			t.Errorf("file %q: the Chinese error is %s", content, chinese)
+		}
+	}
+}
+
+func TestPostIsSignedAgainWithTheSystemClock(t *testing.T) {
+	answers := func(body string) http.HandlerFunc {
+		return func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, body) }
+	}
+	hangsUp := func(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) }
+	ding, feishu := "/robot/send?access_token="+token+"\n", "/open-apis/bot/v2/hook/"+token+"\n"
+	for _, tt := range []struct {
+		name, file string
+		offset     time.Duration // of the corrected clock
+		robot      http.HandlerFunc
+		requests   int32
+		want       string // a part of the error
+	}{
+		{"the clock is right", ding + secret, 0, strictRobot, 1, "<nil>"},
+		{"DingTalk", ding + secret, 8 * time.Hour, strictRobot, 2, "<nil>"},
+		{"Feishu", feishu + secret, -8 * time.Hour, strictRobot, 2, "<nil>"},
+		{"the secret is wrong", ding + secret + "2", 8 * time.Hour, strictRobot, 2, "310000"},
+		{"nothing is signed", ding, 8 * time.Hour, strictRobot, 1, "310000"},
+		{"too many posts", ding + secret, 8 * time.Hour, answers(`{"errcode":130101}`), 1, "130101"},
+		{"the answer is lost", ding + secret, 8 * time.Hour, hangsUp, 1, "no answer"},
+	} {
+		var requests atomic.Int32
+		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			requests.Add(1)
+			tt.robot(w, r)
+		}))
+		file := filepath.Join(t.TempDir(), "robot")
+		if err := os.WriteFile(file, []byte(server.URL+tt.file), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		now := func() time.Time { return time.Now().Add(tt.offset) }
+		err := post(t.Context(), Options{Config: configs.Notify{URLFile: file}, Now: now}, "smppbridge")
+		server.Close()
+		if got := requests.Load(); got != tt.requests || !strings.Contains(fmt.Sprint(err), tt.want) {
+			t.Errorf("%s: %d requests, error %v; want %d and %q", tt.name, got, err, tt.requests, tt.want)
 		}
 	}
 }
