@@ -115,3 +115,20 @@ func TestPastedCharactersAreNamed(t *testing.T) {
 		}
 	}
 }
+
+func TestCapPrefixWithoutCountryCode(t *testing.T) {
+	const head = "signatures: [a]\nroutes: [{name: r}]\ntemplates: [{code: SMS_1, class: notice, text: a}]\n"
+	for prefix, named := range map[string]string{
+		"13": "13", "170": "170", "19900139000": "1990013", "+170": "", "86170": "", "+86170": "", "1": "", "1212": "", "": "",
+	} {
+		p, err := ParsePolicy("p", []byte(head+`caps: [{name: c, per: day, limit: 1, prefix: "`+prefix+`"}]`))
+		if err != nil {
+			t.Fatal(err)
+		}
+		got := strings.Join(p.Warnings(), "\n")
+		warns := strings.HasPrefix(got, "caps[0].prefix: "+named+" means North America")
+		if named != "" && !warns || named == "" && got != "" {
+			t.Errorf("prefix %q: warnings = %q, want one that names %q", prefix, got, named)
+		}
+	}
+}

@@ -29,7 +29,7 @@ func (p *Policy) WarningErrors() []error {
 		classOf[t.Code] = t.Class
 		promotions[t.Class] = promotions[t.Class] || p.IsPromotion(t)
 	}
-	w := slices.Concat(textWarnings(p), secondWayWarnings(p), cmppWarnings(p), dialectWarnings(p))
+	w := slices.Concat(textWarnings(p), secondWayWarnings(p), cmppWarnings(p), dialectWarnings(p), capWarnings(p))
 	for _, name := range slices.Sorted(maps.Keys(promotions)) { // every class that has a template
 		class := p.Classes[name]
 		hours, _ := ParseHours(class.Hours) // This cannot fail in a valid policy.
@@ -46,6 +46,20 @@ func (p *Policy) WarningErrors() []error {
 			if a.Validity > 0 && a.Validity.Std() <= hours.pause() && (len(a.Templates) == 0 || slices.ContainsFunc(a.Templates, inClass)) {
 				w = append(w, textfile.Errorf(tooShort, fmt.Sprintf("accounts[%d]", i), a.Validity, class.Hours, name))
 			}
+		}
+	}
+	return w
+}
+
+// mainlandLike matches the beginning of a mainland mobile number without its country code. It stops
+// after seven digits, so that a warning quotes no whole number.
+var mainlandLike = regexp.MustCompile(`^1[3-9]\d{0,5}`)
+
+// capWarnings finds prefixes that lack the country code 86. Such a cap limits no mainland number.
+func capWarnings(p *Policy) (w []error) {
+	for i := range p.Caps {
+		if digits := mainlandLike.FindString(p.Caps[i].Prefix); digits != "" {
+			w = append(w, textfile.Errorf(`caps[%d].prefix: %s means North America; put "+86" before it for mainland China, or "+" for North America`, i, digits))
 		}
 	}
 	return w
