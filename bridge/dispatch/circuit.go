@@ -57,6 +57,7 @@ type circuit struct {
 	successes int           // number of consecutive successful probes while the circuit is half-open
 	probing   bool          // whether a probe is in flight
 	offline   bool          // whether the circuit is open until the route connects (see reconnect.go)
+	suspended bool          // whether the offline circuit was closed, and still counts that time's calls
 	code      string        // API error code that opened the circuit
 	exempt    exemption     // exemptNone while the circuit is closed
 
@@ -65,7 +66,7 @@ type circuit struct {
 
 	// generation increases with each state change. The result of an API call is ignored if the
 	// state has changed since the call began. Otherwise late failures would keep the circuit
-	// open for longer.
+	// open for longer. Only resume returns to an earlier generation.
 	generation uint64
 }
 
@@ -79,6 +80,7 @@ func (c *circuit) become(s circuitState, now time.Time) {
 	c.state, c.since = s, now
 	c.failures, c.successes, c.probing, c.offline = 0, 0, false, false
 	c.suspectsRest, c.phonesUntil = false, time.Time{}
+	c.suspended = false
 	c.generation++
 }
 
@@ -149,6 +151,34 @@ func (c *circuit) reconnect(now time.Time, before *circuit, failedProbes int) {
 		c.failures = before.failures
 		return
 	}
+	c.awaitOneSuccess(now)
+}
+
+// suspend is like disconnect, for a closed circuit whose SMSC may only be slow. It keeps the failures.
+func (c *circuit) suspend(now time.Time, why string) {
+	failures := c.failures
+	c.disconnect(now, why)
+	c.suspended = true
+	c.failures = failures
+}
+
+// suspendedSince reports whether the circuit is suspended, and was closed in the given generation.
+func (c *circuit) suspendedSince(turn uint64) bool { return c.suspended && turn+1 == c.generation }
+
+// resume is like reconnect, if the SMSC has responded on the same connection. The length of the silence
+// then does not matter. The circuit gets its generation back, so that the calls in flight still count.
+func (c *circuit) resume(now time.Time, before *circuit) {
+	failures := c.failures
+	if !c.suspended || failures >= circuitFailures {
+		c.awaitOneSuccess(now)
+		return
+	}
+	*c = *before
+	c.failures = failures
+}
+
+// awaitOneSuccess makes the circuit half-open, so that the next successful probe closes it.
+func (c *circuit) awaitOneSuccess(now time.Time) {
 	c.become(circuitHalfOpen, now)
 	c.successes = circuitSuccesses - 1
 }

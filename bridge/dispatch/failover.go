@@ -46,7 +46,7 @@ type verdict struct {
 }
 
 // failed reports whether the answer is a failure for the route's circuit.
-func (c *call) failed(a *provider.Answer) bool { return a.Outage || c.lost }
+func (c *call) failed(a *provider.Answer) bool { return a.Outage && !isTurnedAway(a) || c.lost }
 
 // judge sets the verdict of a call. It needs the provider's own answer: a refusal that we doubt
 // shows that the route works.

@@ -40,15 +40,34 @@ func (s *routeStates) learn(c *call, a *provider.Answer) {
 	switch {
 	case isRefusal(a):
 		s.learnRefusal(x, c, a, now)
+	case x.circuit.suspendedSince(c.generation):
+		x.learnWhileSuspended(c, a)
 	case c.generation != x.circuit.generation:
 	case c.failed(a):
 		s.learnOutage(x, c, a, now)
-	case a.Throttled || a.Kind == store.OutcomeAccepted || a.Kind == store.OutcomeRejected:
+	case showsRouteWorks(a):
 		s.learnSuccess(x, c, a, now)
 	case a.Kind == store.OutcomeRetry:
 		x.circuit.skip(c)
 	case c.probe && x.circuit.noResult(c.generation, now):
 		s.logCircuit(c.route.Name, x)
+	}
+}
+
+// showsRouteWorks reports whether an answer that is no failure counts as a success for the circuit.
+func showsRouteWorks(a *provider.Answer) bool {
+	return a.Throttled || a.Kind == store.OutcomeAccepted || a.Kind == store.OutcomeRejected
+}
+
+// learnWhileSuspended counts a call that was in flight when its circuit was suspended. The whole
+// link is silent, so a failure counts even if its phone has failed before.
+func (x *routeState) learnWhileSuspended(c *call, a *provider.Answer) {
+	switch {
+	case c.failed(a):
+		x.circuit.failures++
+	case showsRouteWorks(a):
+		x.outages, x.refusals = nil, nil
+		x.circuit.failures = 0
 	}
 }
 

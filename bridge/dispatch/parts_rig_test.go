@@ -93,6 +93,29 @@ type limitedSMSC struct {
 	status   smpp.Status         // for a submit_sm that is not allowed, guarded by mu
 	handsets map[string]*handset // guarded by mu
 	conn     net.Conn            // the latest connection, guarded by mu
+	// stall returns the further delay of a response, or "never". It may be nil, and is guarded by mu.
+	stall func(smpp.CommandID) time.Duration
+}
+
+const never time.Duration = -1
+
+func newLimitedSMSC(allows limiter) *limitedSMSC {
+	return &limitedSMSC{allows: allows, status: smpp.StatusThrottled, handsets: make(map[string]*handset)}
+}
+
+func (s *limitedSMSC) stallWith(stall func(smpp.CommandID) time.Duration) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.stall = stall
+}
+
+func (s *limitedSMSC) delayOf(id smpp.CommandID) time.Duration {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.stall == nil {
+		return 0
+	}
+	return s.stall(id)
 }
 
 func (s *limitedSMSC) throttleWith(status smpp.Status) {
@@ -123,7 +146,9 @@ func (s *limitedSMSC) serve(conn net.Conn) {
 		if m, ok := request.(*smpp.SubmitSM); ok {
 			status, response = s.submit(m)
 		}
-		time.AfterFunc(responseTime, func() { _, _ = conn.Write(smpp.Append(nil, status, h.Sequence, response)) })
+		if delay := s.delayOf(h.ID); delay != never {
+			time.AfterFunc(responseTime+delay, func() { _, _ = conn.Write(smpp.Append(nil, status, h.Sequence, response)) })
+		}
 	}
 }
 
@@ -147,9 +172,11 @@ func (s *limitedSMSC) submit(m *smpp.SubmitSM) (smpp.Status, smpp.PDU) {
 // A partsRig runs a leader with the real SMPP client. Each message goes to its own phone.
 type partsRig struct {
 	*rig
-	smsc   *limitedSMSC
-	phones []string
-	stop   func() // ends the leader
+	smsc       *limitedSMSC
+	backup     *limitedSMSC // for any further route
+	dispatcher *Dispatcher
+	phones     []string
+	stop       func() // ends the leader
 }
 
 // inPartsRig runs f as a subtest, in fake time. settings are those of the route.
@@ -158,7 +185,8 @@ func inPartsRig(t *testing.T, name, settings string, allows limiter, f func(*tes
 	t.Run(name, func(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			r := &partsRig{rig: newRig(t, fmt.Sprintf(partsPolicy, settings))}
-			r.smsc = &limitedSMSC{allows: allows, status: smpp.StatusThrottled, handsets: make(map[string]*handset)}
+			r.smsc = newLimitedSMSC(allows)
+			r.backup = newLimitedSMSC(unlimited)
 			r.cluster.Decide(func(store.Command) statetest.Fate {
 				time.Sleep(commitTime)
 				return statetest.Applied
@@ -182,8 +210,8 @@ func (r *partsRig) lead() {
 		*outcome.Outcomes
 		provider.Inbox
 	}{Outcomes: outcomes})
-	dispatcher := NewDispatcher(Options{Node: r.node, Policy: r.current, Sender: monitor, Monitor: monitor, Outcomes: outcomes})
-	r.stop = r.runLeader(outcomes, client.Run, dispatcher.Lead)
+	r.dispatcher = NewDispatcher(Options{Node: r.node, Policy: r.current, Sender: monitor, Monitor: monitor, Outcomes: outcomes})
+	r.stop = r.runLeader(outcomes, client.Run, r.dispatcher.Lead)
 	pass(time.Second)
 }
 
@@ -215,19 +243,28 @@ func (r *partsRig) newClient() *upstream.Client {
 	if err != nil {
 		r.t.Fatal(err)
 	}
-	client, err := upstream.New(upstream.Config{Dial: r.smsc.dial})
+	client, err := upstream.New(upstream.Config{Dial: r.dial})
 	if err != nil {
 		r.t.Fatal(err)
 	}
-	route := r.route("carrier")
-	err = client.SetRoutes([]upstream.Route{{
-		Name: route.Name, Account: route.Account, Endpoint: route.Endpoint, Credentials: login,
-		QPS: route.QPS, Timeout: route.Timeout.Std(), SMPP: route.SMPP,
-	}})
-	if err != nil {
+	var routes []upstream.Route
+	for _, route := range r.current.Load().Routes {
+		routes = append(routes, upstream.Route{
+			Name: route.Name, Account: route.Account, Endpoint: route.Endpoint, Credentials: login,
+			QPS: route.QPS, Timeout: route.Timeout.Std(), SMPP: route.SMPP,
+		})
+	}
+	if err := client.SetRoutes(routes); err != nil {
 		r.t.Fatal(err)
 	}
 	return client
+}
+
+func (r *partsRig) dial(ctx context.Context, network, addr string) (net.Conn, error) {
+	if addr == r.route("carrier").Endpoint {
+		return r.smsc.dial(ctx, network, addr)
+	}
+	return r.backup.dial(ctx, network, addr)
 }
 
 // submit accepts a list with one message for each number of parts, and returns its phones. The

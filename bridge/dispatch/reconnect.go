@@ -19,6 +19,24 @@ const (
 	faultLogEvery = time.Minute
 )
 
+// A silentLink is the Reconnector of an SMSC that is still connected, but has not responded since a
+// submit timed out. Package upstream implements it.
+type silentLink interface {
+	// Responded reports whether the silence has ended on the same connection, without a new bind.
+	Responded() bool
+}
+
+// isTurnedAway reports whether a call was not made because its SMSC is silent.
+func isTurnedAway(a *provider.Answer) bool {
+	_, isSilent := a.Reconnector.(silentLink)
+	return isSilent
+}
+
+func respondedOnSameLink(r provider.Reconnector) bool {
+	link, isSilent := r.(silentLink)
+	return isSilent && link.Responded()
+}
+
 // watchConnection notes the fault of an API call for the operator. If the call got no connection,
 // it opens the route's circuit until there is one. The messages wait for the circuit instead of a
 // backoff, so they take another route at once, or this one as soon as it connects.
@@ -34,11 +52,15 @@ func (l *leadership) watchConnection(ctx context.Context, c *call, a *provider.A
 	if a.Fault != "" || a.Cause == nil || a.RequestID != "" {
 		s.noteFault(x, c.route.Name, a.Fault, a.Cause)
 	}
-	if a.Reconnector == nil {
+	if a.Reconnector == nil || x.circuit.suspended {
 		return
 	}
 	before := x.circuit
-	x.circuit.disconnect(s.node.Steady(), a.Code)
+	if before.closed() && isTurnedAway(a) {
+		x.circuit.suspend(s.node.Steady(), a.Code)
+	} else {
+		x.circuit.disconnect(s.node.Steady(), a.Code)
+	}
 	s.logCircuit(c.route.Name, x)
 	generation, r := x.circuit.generation, a.Reconnector
 	l.calls.Go(func() {
@@ -69,12 +91,17 @@ func (s *routeStates) reconnect(ctx context.Context, route *policy.Route, x *rou
 			connected = ok
 			cancel()
 		}
+		sameLink := connected && respondedOnSameLink(r)
 		s.mu.Lock()
 		switch again = false; {
 		case ctx.Err() != nil || x.circuit.generation != generation:
 		case ok:
 			x.fault = ""
-			x.circuit.reconnect(s.node.Steady(), &before, failed)
+			if sameLink {
+				x.circuit.resume(s.node.Steady(), &before)
+			} else {
+				x.circuit.reconnect(s.node.Steady(), &before, failed)
+			}
 			s.logCircuit(route.Name, x)
 			state.Signal(s.freed)
 		default:

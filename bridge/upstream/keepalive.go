@@ -82,15 +82,26 @@ func (l *link) isProbing() bool {
 	return !l.probed.IsZero()
 }
 
-// Reconnect implements provider.Reconnector for a call that a probe has turned away. It waits until the
-// SMSC responds, or until a new bind has a result. The next call reports a failed bind with its cause.
-func (r *route) Reconnect(ctx context.Context) (fault string, ok bool) {
-	for r.isUndecided() {
+// A probe is the provider.Reconnector of a call that a silent link has turned away.
+type probe struct{ link *link }
+
+// Reconnect waits until the SMSC responds, or until a new bind has a result. The next call reports a
+// failed bind with its cause.
+func (p probe) Reconnect(ctx context.Context) (fault string, ok bool) {
+	for p.link.r.isUndecided() {
 		if !sleep(ctx, reconnectCheckEvery) {
 			return "", false
 		}
 	}
 	return "", true
+}
+
+// Responded reports whether the probed link has outlasted a successful Reconnect. Package dispatch calls it.
+func (p probe) Responded() bool {
+	r := p.link.r
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.link == p.link
 }
 
 // isUndecided reports whether the route waits for the result of a probe or of a new bind.

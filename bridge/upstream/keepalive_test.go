@@ -95,10 +95,11 @@ func TestReconnectEndsWithTheProbe(t *testing.T) {
 		name     string
 		after20s func(*rig)
 		want     time.Duration
+		next     string // the code of the next call
 	}{
-		{"the SMSC thaws", func(r *rig) { r.centre.last().send(smpp.StatusOK, 99, new(smpp.EnquireLinkResp)) }, 20 * time.Second},
-		{"a new bind succeeds", func(*rig) {}, probeTimeout},
-		{"a new bind fails", func(r *rig) { r.centre.set(func(c *centre) { c.refuse = errors.New("refused") }) }, probeTimeout},
+		{"the SMSC thaws", func(r *rig) { r.centre.last().send(smpp.StatusOK, 99, new(smpp.EnquireLinkResp)) }, 20 * time.Second, codeTimeout},
+		{"a new bind succeeds", func(*rig) {}, probeTimeout, codeOK},
+		{"a new bind fails", func(r *rig) { r.centre.set(func(c *centre) { c.refuse = errors.New("refused") }) }, probeTimeout, codeUnreachable},
 	} {
 		inRig(t, func(t *testing.T, r *rig) {
 			pass(time.Second)
@@ -118,6 +119,12 @@ func TestReconnectEndsWithTheProbe(t *testing.T) {
 			_, ok := a.Reconnector.Reconnect(t.Context())
 			if took := time.Since(began); !ok || took < tt.want || took > tt.want+2*time.Second {
 				t.Errorf("%s: Reconnect = %t after %v, want true soon after %v", tt.name, ok, took, tt.want)
+			}
+			if got, want := a.Reconnector.(probe).Responded(), tt.want < probeTimeout; got != want {
+				t.Errorf("%s: Responded = %t, want %t", tt.name, got, want)
+			}
+			if next := r.submit("o", testText); next.Code != tt.next {
+				t.Errorf("%s: the next call ends with %s, want %s", tt.name, next.Code, tt.next)
 			}
 		})
 	}

@@ -144,7 +144,7 @@ func (r *route) acquireLink(ctx context.Context, before time.Time) (*link, provi
 	}
 	a := answers[orNotBound(r.why)]
 	if r.link != nil && r.link.isProbing() {
-		a.Reconnector = r // Otherwise the circuit breaker's backoff would outlast the probe.
+		a.Reconnector = probe{r.link} // Otherwise the circuit breaker's backoff would outlast the probe.
 	}
 	return nil, a
 }
