@@ -29,6 +29,7 @@ const onePhone, otherPhone = "13800138001", "13800138002"
 type rig struct {
 	*Eraser
 	t        *testing.T
+	node     *state.Node
 	dir      string
 	accepted time.Time
 	steps    uint64
@@ -37,7 +38,7 @@ type rig struct {
 
 func newRig(t *testing.T) *rig {
 	node := statetest.NewNode(t)
-	r := &rig{t: t, dir: t.TempDir(), accepted: time.Now().AddDate(0, 0, -30)}
+	r := &rig{t: t, node: node, dir: t.TempDir(), accepted: time.Now().AddDate(0, 0, -30)}
 	r.Eraser = &Eraser{Store: node.Store, Cluster: node.Cluster, Log: slog.New(slog.NewTextHandler(&r.log, nil)),
 		EraseRefused: func(map[string]int64) error { return nil }}
 	r.open(0)
@@ -203,5 +204,19 @@ func TestHiddenRecordsAreNotErased(t *testing.T) {
 	page, err := r.Journal.Find(t.Context(), journal.Query{Filter: journal.Filter{Phone: onePhone, Since: r.accepted.Add(-time.Hour)}})
 	if err != nil || len(page.Messages) != 1 {
 		t.Errorf("messages in the journal = %d, error = %v; want 1", len(page.Messages), err)
+	}
+}
+
+func TestForgetCountsTheNumberThatItErases(t *testing.T) {
+	r := newRig(t)
+	r.must(r.node.Announce(t.Context()))
+	r.add(3, "447700900123", store.StepAccepted)
+	r.add(4, "447700900123", store.StepAccepted)
+	r.add(5, "4407700900123", store.StepAccepted)
+	r.add(6, "44"+onePhone, store.StepAccepted)
+	for typed, want := range map[string]int64{"+44 (0)7700 900123": 1, "0044 7700 900123": 2, "(+86)" + onePhone: 1, onePhone + ".000": 1} {
+		if got, err := r.Forget(t.Context(), Request{Phone: typed, DryRun: true}); got.Messages != want || err != nil {
+			t.Errorf("%s: %d messages, error %v; want %d", typed, got.Messages, err, want)
+		}
 	}
 }

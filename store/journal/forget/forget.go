@@ -93,7 +93,8 @@ func (e *Eraser) Forget(ctx context.Context, r Request) (Result, error) {
 	if e.Store.ClusterVersion() < store.StepsVersion {
 		return Result{}, state.ErrTooOld
 	}
-	counts, err := e.Journal.Count(ctx, journal.CountQuery{Filter: journal.Filter{Phone: typed, Since: e.Journal.FirstDay().Start()}})
+	// A search reads a typed number more loosely. With the "+", it finds exactly the stored one.
+	counts, err := e.Journal.Count(ctx, journal.CountQuery{Filter: journal.Filter{Phone: "+" + phone, Since: e.Journal.FirstDay().Start()}})
 	result := Result{Phone: provider.MaskNumber(phone), Messages: counts.Total.Accepted, Missing: counts.Missing}
 	if err != nil || r.DryRun {
 		return result, err
