@@ -159,7 +159,7 @@ func (c *Current) alphabetCure(a *Account, e *curableError, unmatched bool) stri
 			continue
 		}
 		telling := l.telling && hasWideCharacter(e.octets)
-		m, err := a.TemplateSet.Match(text, a.matchOptions)
+		m, err := namedContent{}.match(a.TemplateSet, text, a.matchOptions)
 		if err == nil && !e.isPart && (telling || !isCatchAll(a.templateByCode[m.Code].Text)) {
 			return fmt.Sprintf(cureValidMatches, l.name, m.Code) + l.change(a, e.dataCoding)
 		}

@@ -48,13 +48,14 @@ func (d destination) allows(t *Template) bool {
 	return d.phone == "" || t == nil || t.AllowedNumbers.check(d.phone, d.mainland) == nil
 }
 
-// matchFor is like matchOrFallBack, but prefers the templates that may go to d. If the text has
+// matchFor is like matchOrFallBack, but prefers the templates that may go to n.to. If the text has
 // none of these, the result is its template for the other side, and the number is refused later.
 //
 // A code would lose its short validity with a catch-all of another class, and a promotion would reach
 // phones that have opted out.
-func (a *Account) matchFor(d destination, text string, opts template.Options) (template.Match, error) {
-	match, err := a.matchOrFallBack(text, opts)
+func (a *Account) matchFor(text string, opts template.Options, n namedContent) (template.Match, error) {
+	d := n.to
+	match, err := a.matchOrFallBack(text, opts, n)
 	best := a.templateByCode[match.Code]
 	if err != nil || d.allows(best) {
 		return match, err
@@ -66,7 +67,7 @@ func (a *Account) matchFor(d destination, text string, opts template.Options) (t
 		bypassesClass := needsOwnClass && isCatchAll(t.Text) && t.Class != best.Class
 		return d.allows(t) && !bypassesClass
 	})
-	other, err := a.matchOrFallBack(text, opts)
+	other, err := a.matchOrFallBack(text, opts, n)
 	t := a.templateByCode[other.Code]
 	if err != nil || !d.allows(t) || t == a.fallback && hasOwnTemplate {
 		return match, nil

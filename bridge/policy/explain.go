@@ -149,6 +149,9 @@ func (x *Explainer) Explain(text string, n int) Explanation {
 	a := &x.account
 	found := a.TemplateSet.Explain(text, a.matchOptions, n)
 	e := Explanation{Verdict: x.Decide(text), SignName: found.SignName, Text: found.Body, FallbackTemplate: a.FallbackTemplate}
+	if e.Match != nil { // The fallback may have refused the text, and a template taken its signature as text.
+		e.SignName = e.Match.SignName
+	}
 	_, uncutErr := a.findTemplate(text, namedContent{})
 	shortened := e.Match != nil && uncutErr != nil
 	for _, c := range found.Candidates {

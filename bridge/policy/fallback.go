@@ -12,15 +12,49 @@ import (
 // MatchText converts a text of this account to a template, its parameters and an SMS signature
 // (sender name). The error is a *template.NoMatch.
 func (a *Account) MatchText(text string) (template.Match, error) {
-	return a.matchOrFallBack(text, a.matchOptions)
+	return a.preferFallback(namedContent{}, func(n namedContent) (template.Match, error) {
+		return a.matchOrFallBack(text, a.matchOptions, n)
+	})
+}
+
+// preferFallback returns the result of find. A template that takes the signature as text sends under
+// another signature, so an account with a fallback first searches without such templates. They are
+// tried only if the message would otherwise be refused.
+func (a *Account) preferFallback(n namedContent, find func(namedContent) (template.Match, error)) (template.Match, error) {
+	if a.fallback == nil || n.code != "" {
+		return find(n)
+	}
+	signed := n
+	signed.keepsSignature = true
+	match, err := find(signed)
+	if err == nil && a.isUsable(match, n) {
+		return match, nil
+	}
+	return find(n)
+}
+
+// isUsable reports whether a match passes the later checks of its phone, signature and template.
+func (a *Account) isUsable(match template.Match, n namedContent) bool {
+	t := a.templateByCode[match.Code]
+	return n.to.allows(t) && !a.namesOtherSignature(n, match) && a.checkWithdrawn(t, match.SignName) == nil
+}
+
+// match is like set.Match, but may read a signature as text although the account has a fallback.
+func (n namedContent) match(set *template.Set, text string, opts template.Options) (template.Match, error) {
+	match, err := set.Match(text, opts)
+	if err == nil || opts.Fallback == "" || n.keepsSignature {
+		return match, err
+	}
+	opts.Fallback = ""
+	return set.Match(text, opts)
 }
 
 // matchOrFallBack returns the template that matches the text. If none matches, it uses the
 // account's fallback template, such as "${content}". But the fallback is refused for a text
 // that resembles a promotion or a one-time code (see bypassedRules). This check also applies if
 // the text matches the fallback template directly.
-func (a *Account) matchOrFallBack(text string, opts template.Options) (template.Match, error) {
-	return unlessSure(a.TemplateSet, func(set *template.Set) (template.Match, error) { return a.matchIn(set, text, opts) })
+func (a *Account) matchOrFallBack(text string, opts template.Options, n namedContent) (template.Match, error) {
+	return unlessSure(a.TemplateSet, func(set *template.Set) (template.Match, error) { return a.matchIn(set, text, opts, n) })
 }
 
 // unlessSure returns the result of try. A wording that the recogniser is not sure about must not
@@ -37,8 +71,8 @@ func unlessSure[T any](set *template.Set, try func(*template.Set) (T, error)) (T
 }
 
 // matchIn is matchOrFallBack for one level of the recogniser.
-func (a *Account) matchIn(set *template.Set, text string, opts template.Options) (template.Match, error) {
-	match, err := set.Match(text, opts)
+func (a *Account) matchIn(set *template.Set, text string, opts template.Options, n namedContent) (template.Match, error) {
+	match, err := n.match(set, text, opts)
 	if a.fallback == nil || err == nil && match.Code != a.fallback.Code {
 		return match, err
 	}

@@ -2,8 +2,10 @@ package policy
 
 import (
 	"errors"
+	"strings"
 	"testing"
 
+	"smppbridge/bridge/provider"
 	"smppbridge/bridge/template"
 	"smppbridge/store"
 )
@@ -105,5 +107,80 @@ func TestFullWidthCodeIsSentInHalfWidth(t *testing.T) {
 		if _, err := a.fillFromText(&msg, text, namedContent{}); err != nil || msg.Params != want {
 			t.Errorf("%q: Params = %s, err = %v; want %s", text, msg.Params, err, want)
 		}
+	}
+}
+
+// brandPolicy has templates that begin with a label, which a text's signature can fill.
+const brandPolicy = `
+signatures: [青禾, 远山]
+templates:
+  - {code: SMS_1, class: notice, text: "通知：${text}", vars: {text: {max: 20}}}
+  - {code: SMS_2, class: notice, text: "摘要：${text}", vars: {text: {max: 20, shorten: true}}}
+  - {code: SMS_3, class: notice, text: "公告：${text}", numbers: any}
+  - {code: SMS_4, class: notice, text: "（${level}）设备${name}状态变化。", vars: {name: {max: 30, shorten: true}}}
+  - {code: SMS_5, class: otp, text: "（远山）您的验证码是${code}。"}
+  - {code: SMS_6, class: notice, text: "（远山）预约已改到${day}。", numbers: international}
+  - {code: SMS_7, class: notice, text: "（远山）报告${item}已出。", numbers: international}
+  - {code: SMS_8, class: notice, text: "报告${item}已出。"}
+routes:
+  - {name: main, kind: dysmsapi, endpoint: "127.0.0.1:1"}
+accounts:
+  - {system_id: none, password_hash: "HASH", sign_name: 青禾, templates: [SMS_4]}
+  - {system_id: whole, password_hash: "HASH", sign_name: 青禾, fallback_template: SMS_1}
+  - {system_id: short, password_hash: "HASH", sign_name: 青禾, fallback_template: SMS_2}
+  - {system_id: world, password_hash: "HASH", sign_name: 青禾, fallback_template: SMS_3}
+`
+
+func TestFallbackPrecedesSignatureAsText(t *testing.T) {
+	const mainland, abroad = "13900139000", "+85291234567"
+	device := func(length int) string {
+		return "【远山】设备" + strings.Repeat("甲", length) + "状态变化。"
+	}
+	for _, tt := range []struct {
+		name, account, to string
+		draft             Draft
+		want              string
+	}{
+		{"the fallback takes the text", "whole", mainland, Draft{Text: device(2)}, "远山 SMS_1"},
+		{"the signature is the default", "whole", mainland, Draft{Text: "【青禾】设备A1状态变化。"}, "青禾 SMS_1"},
+		{"no fallback", "none", mainland, Draft{Text: device(2)}, "青禾 SMS_4"},
+		{"the fallback refuses a code", "whole", mainland, Draft{Text: "【远山】您的验证码是471150。"}, "青禾 SMS_5"},
+		{"too long for the fallback", "whole", mainland, Draft{Text: device(25)}, "青禾 SMS_4"},
+		{"only the template shortens", "whole", mainland, Draft{Text: device(60)}, "青禾 SMS_4"},
+		{"the fallback shortens", "short", mainland, Draft{Text: device(60)}, "远山 SMS_2"},
+		{"the client names the template", "whole", mainland, Draft{Text: device(2), TemplateCode: "SMS_4"}, "青禾 SMS_4"},
+		{"the client names another signature", "whole", mainland, Draft{Text: device(2), SignName: "青禾"}, "青禾 SMS_4"},
+		{"the client names the same signature", "whole", mainland, Draft{Text: device(2), SignName: "远山"}, "远山 SMS_1"},
+		{"the fallback may not go abroad", "whole", abroad, Draft{Text: "【远山】预约已改到周五。"}, "青禾 SMS_6"},
+		{"the fallback may go abroad", "world", abroad, Draft{Text: "【远山】预约已改到周五。"}, "远山 SMS_3"},
+		{"the own template may not go abroad", "world", abroad, Draft{Text: "【远山】报告A1已出。"}, "青禾 SMS_7"},
+	} {
+		x := Explainer{account: *compile1(t, brandPolicy, tt.account)}
+		tt.draft.Dest.Addr = tt.to
+		m, _, err := x.Preview(&tt.draft, fieldNow)
+		if got := m.SignName + " " + m.TemplateCode; got != tt.want || err != nil {
+			t.Errorf("%s: sent as %q, error %v; want %q", tt.name, got, err, tt.want)
+		}
+		onlyText := tt.to == mainland && tt.draft.TemplateCode == "" && tt.draft.SignName == ""
+		if !onlyText {
+			continue
+		}
+		e := x.Explain(tt.draft.Text, 0)
+		if e.Match == nil || e.SignName+" "+e.Match.Template != tt.want {
+			t.Errorf("%s: explained with the signature %s and %+v, want %q", tt.name, e.SignName, e.Match, tt.want)
+		}
+	}
+}
+
+func TestWithdrawnFallbackYieldsToSignatureAsText(t *testing.T) {
+	const text = "【远山】设备A1状态变化。"
+	a := compile1(t, replaceOne(t, brandPolicy, "routes:", "classes: {notice: {on_withdrawn: refuse}}\nroutes:"), "whole")
+	if m, err := a.MatchText(text); m.Code != "SMS_1" {
+		t.Errorf("template = %s, error %v; want the fallback", m.Code, err)
+	}
+	a.AllowedRoutes[0].missing = &Missing{Templates: map[string]provider.AuditState{"SMS_1": provider.AuditRejected}}
+	a.hasMissing = true
+	if m, err := a.MatchText(text); m.Code != "SMS_4" {
+		t.Errorf("without the fallback's approval: template = %s, error %v; want SMS_4", m.Code, err)
 	}
 }

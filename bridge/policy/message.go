@@ -189,7 +189,7 @@ func (a *Account) fillFromText(msg *store.Message, text string, n namedContent) 
 	if text == "" && n.code == "" {
 		return nil, &smpp.StatusError{Status: smpp.StatusInvDftMsgID, Err: errNoText}
 	}
-	match, err := a.findOrShorten(text, n)
+	match, err := a.preferFallback(n, func(n namedContent) (template.Match, error) { return a.findOrShorten(text, n) })
 	if err != nil {
 		status := smpp.StatusInvDftMsgID
 		if errors.Is(err, errLongText) {
@@ -197,13 +197,18 @@ func (a *Account) fillFromText(msg *store.Message, text string, n namedContent) 
 		}
 		return nil, &smpp.StatusError{Status: status, Err: a.refuseText(a.withShortenCure(err, text, n), text, n.code)}
 	}
-	if n.sign != "" && match.SignName != a.TemplateSet.CurrentSignature(n.sign) {
+	if a.namesOtherSignature(n, match) {
 		return nil, &smpp.StatusError{Status: smpp.StatusInvOptParamVal, Err: errOtherSign}
 	}
 	t := a.templateByCode[match.Code]
 	msg.SignName, msg.TemplateCode, msg.Params = match.SignName, match.Code, match.APIParams()
 	msg.Class, msg.Text, msg.Urgent = t.Class, text, t.ClassRules.Urgent
 	return t, nil
+}
+
+// namesOtherSignature reports whether the ESME specified a signature that the match does not have.
+func (a *Account) namesOtherSignature(n namedContent, match template.Match) bool {
+	return n.sign != "" && match.SignName != a.TemplateSet.CurrentSignature(n.sign)
 }
 
 // findTemplate returns the template that the ESME specified. If the ESME specified none, it
@@ -219,7 +224,7 @@ func (a *Account) findTemplate(text string, n namedContent) (template.Match, err
 	if n.code != "" {
 		return unlessSure(a.TemplateSet, func(set *template.Set) (template.Match, error) { return set.Named(n.code, text, opts) })
 	}
-	return a.matchFor(n.to, text, opts)
+	return a.matchFor(text, opts, n)
 }
 
 // setTimes sets the send time and the expiry time of msg. The ESME can shorten the configured

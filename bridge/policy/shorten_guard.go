@@ -86,7 +86,7 @@ func hasOptOutNotice(text string) bool {
 func (a *Account) belongsElsewhere(t *Template, text string, n namedContent) bool {
 	opts := a.matchOptions
 	opts.Sign = cmp.Or(n.sign, opts.Sign)
-	_, err := a.TemplateSet.Match(text, opts)
+	_, err := n.match(a.TemplateSet, text, opts)
 	if miss, ok := errors.AsType[*template.NoMatch](err); ok {
 		if own := a.templateByCode[miss.Code]; own != nil && !a.takesAnyText(own) {
 			return true

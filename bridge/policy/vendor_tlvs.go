@@ -68,6 +68,8 @@ type namedContent struct {
 	params *string // unparsed parameters (default: extracted from the text)
 
 	to destination // helps to find the template if the ESME names none
+	// keepsSignature rules out the templates that take the signature as text; see preferFallback.
+	keepsSignature bool
 }
 
 // namesTemplate reports whether m specifies its template.

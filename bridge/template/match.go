@@ -10,7 +10,9 @@ type Options struct {
 	Sign    string  // default SMS signature (sender name)
 	Allowed *Subset // the permitted templates and signatures, or nil for all
 	// Fallback is the template code of the account's catch-all template. Any more specific
-	// template is preferred, even if its spacing or punctuation differs from the text.
+	// template is preferred, even if its spacing or punctuation differs from the text. If it is
+	// set, Match never reads a signature in 【】 as text, because the fallback comes first. To get that
+	// reading after the fallback has refused, match again without this field.
 	Fallback string
 }
 
@@ -57,19 +59,21 @@ func (s *Set) Match(text string, opts Options) (Match, error) {
 // signature or a part of the message. So match first searches without the name, and then with
 // it. The second result wins if its template is more specific and has brackets at the same end.
 //
-// The first signature in 【】 is tried as text only if nothing else matches. That keeps a template
-// such as "（青禾口腔）…" working after its brand has become a signature.
+// The first signature in 【】 is tried as text only if nothing else matches, and no fallback is left to
+// try. That keeps a template such as "（青禾口腔）…" working after its brand has become a signature.
 func (s *Set) match(text string, opts Options, only *compiled) (Match, *NoMatch) {
 	r := s.read(text, opts.Allowed, 0)
 	m := search{set: s, allowed: opts.Allowed, only: only, best: int32(len(s.byRank)), refused: int32(len(s.byRank))}
 	defer m.release()
 	match, miss := m.run(r, opts)
 	for m.brackets = r.ambiguous; m.brackets != 0; m.brackets = (m.brackets - 1) & r.ambiguous {
-		if better, worse := m.run(s.read(text, opts.Allowed, m.brackets), opts); worse == nil {
-			match, miss = better, nil
+		withName, withNameMiss := m.run(s.read(text, opts.Allowed, m.brackets), opts)
+		if withNameMiss == nil {
+			match, miss = withName, nil
 		}
 	}
-	if miss == nil || r.signed == 0 || miss.Reason == SignatureNotAllowed {
+	fallbackIsNext := opts.Fallback != "" && only == nil
+	if miss == nil || fallbackIsNext || r.signed == 0 || miss.Reason == SignatureNotAllowed {
 		return match, miss
 	}
 	m.needsWords = true
@@ -77,8 +81,9 @@ func (s *Set) match(text string, opts Options, only *compiled) (Match, *NoMatch)
 		if s.bracketed&m.brackets != m.brackets {
 			continue
 		}
-		if better, worse := m.run(s.readKeeping(text, opts.Allowed, m.brackets, m.brackets), opts); worse == nil {
-			match, miss = better, nil
+		asText, asTextMiss := m.run(s.readKeeping(text, opts.Allowed, m.brackets, m.brackets), opts)
+		if asTextMiss == nil {
+			match, miss = asText, nil
 		}
 	}
 	return match, miss
