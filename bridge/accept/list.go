@@ -68,7 +68,7 @@ func (a *Acceptor) submitList(ctx context.Context, c Client, d policy.Draft, to 
 		case sub.keepsResult(i): // The policy has reported the text.
 			a.countKept(sub)
 		default:
-			a.countAccepted(sub, streak.Message{Phone: a.phoneOf(c.Account, 0, to[i]), Text: text}, *r)
+			a.countAccepted(sub, streak.Message{Phone: a.phoneOf(c.Account, 0, to[i]).digits, Text: text}, *r)
 		}
 	}
 	a.countDeclinedOffer(sub)

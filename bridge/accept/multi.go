@@ -190,7 +190,7 @@ func (a *Acceptor) failed(sub *submission) (list []smpp.Unsuccess) {
 		reason := refusal.Of(err)
 		a.metrics.refused(sub.session.Account, reason)
 		d := &sub.multi.pdu.Destinations[i]
-		a.recordRefusal(clientOf(sub.session), sub.to(a.phoneOf(sub.session.Account, d.TON, d.Addr)), err)
+		a.recordRefusal(clientOf(sub.session), a.phoneOf(sub.session.Account, d.TON, d.Addr), sub.text, err)
 		u := smpp.Unsuccess{TON: d.TON, NPI: d.NPI, Addr: d.Addr, Status: reason.Status}
 		if d.List != "" {
 			u.Addr = d.List

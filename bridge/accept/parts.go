@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"smppbridge/bridge/internal/pasted"
 	"smppbridge/bridge/policy"
 	"smppbridge/smpp"
 	"smppbridge/store"
@@ -46,12 +47,13 @@ func (a *Acceptor) refusedParts(s *submission) []store.Message {
 	if !part {
 		return nil
 	}
-	// Clone the address strings, so that m does not keep the whole PDU in memory.
+	// Clone the address strings, so that m does not keep the whole PDU in memory. The store finds
+	// the other parts by their Dest, which the policy has cleaned.
 	m := store.Message{
 		Account:     s.account.SystemID,
 		Origin:      store.Origin{Node: a.node.ID, Incarnation: a.node.Incarnation.Load(), Session: s.session.ID()},
 		Source:      store.Address{TON: pdu.SourceAddrTON, NPI: pdu.SourceAddrNPI, Addr: strings.Clone(pdu.SourceAddr)},
-		Dest:        store.Address{TON: pdu.DestAddrTON, NPI: pdu.DestAddrNPI, Addr: strings.Clone(pdu.DestinationAddr)},
+		Dest:        store.Address{TON: pdu.DestAddrTON, NPI: pdu.DestAddrNPI, Addr: strings.Clone(pasted.Clean(pdu.DestinationAddr))},
 		Segment:     store.Segment{Ref: concat.Ref, Total: concat.Total, Seq: concat.Seq},
 		RefusedPart: store.PartDigest(payload),
 	}
@@ -61,7 +63,7 @@ func (a *Acceptor) refusedParts(s *submission) []store.Message {
 	}
 	var list []store.Message
 	for _, d := range s.multi.pdu.Destinations {
-		m.Dest = store.Address{TON: d.TON, NPI: d.NPI, Addr: strings.Clone(d.Addr)}
+		m.Dest = store.Address{TON: d.TON, NPI: d.NPI, Addr: strings.Clone(pasted.Clean(d.Addr))}
 		list = append(list, m)
 	}
 	return list

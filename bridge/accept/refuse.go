@@ -4,8 +4,10 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"regexp"
 	"strings"
 
+	"smppbridge/bridge/internal/pasted"
 	"smppbridge/bridge/internal/streak"
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/provider"
@@ -30,12 +32,12 @@ func (a *Acceptor) refuse(sub *submission, err error) {
 	switch {
 	case sub.multi != nil:
 		for _, to := range sub.multi.pdu.Destinations {
-			a.recordRefusal(clientOf(s), sub.to(a.phoneOf(s.Account, to.TON, to.Addr)), err)
+			a.recordRefusal(clientOf(s), a.phoneOf(s.Account, to.TON, to.Addr), sub.text, err)
 		}
 	case sub.message.Phone != "":
-		a.recordRefusal(clientOf(s), sub.to(sub.message.Phone), err)
+		a.recordRefusal(clientOf(s), recordedPhone{digits: sub.message.Phone}, sub.text, err)
 	default:
-		a.recordRefusal(clientOf(s), sub.to(a.phoneOf(s.Account, sub.pdu.DestAddrTON, sub.pdu.DestinationAddr)), err)
+		a.recordRefusal(clientOf(s), a.phoneOf(s.Account, sub.pdu.DestAddrTON, sub.pdu.DestinationAddr), sub.text, err)
 	}
 	s.Respond(sub.request, reason.Status, "", 0)
 }
@@ -51,7 +53,7 @@ func (a *Acceptor) SessionRefused(s *smpp.Session, to smpp.Destination, err erro
 	if smpp.StatusOf(err, smpp.StatusSysErr) == refusal.Draining.Status {
 		err = refusal.Draining.Because(errDraining)
 	}
-	a.recordRefusal(clientOf(sess), streak.Message{Phone: a.phoneOf(sess.Account, to.TON, to.Addr)}, err)
+	a.recordRefusal(clientOf(sess), a.phoneOf(sess.Account, to.TON, to.Addr), 0, err)
 }
 
 // logUnbound writes at most one line a minute, because anyone can open a connection.
@@ -86,17 +88,21 @@ func (a *Acceptor) refuseDirect(c Client, to string, text streak.Hash, err error
 	a.metrics.refused(c.Account, refusal.Of(err))
 	a.traceRefusal(c, httpSpan, err)
 	phone := a.phoneOf(c.Account, 0, to)
-	a.recordRefusal(c, streak.Message{Phone: phone[:min(len(phone), maxRecordedDigits)], Text: text}, err)
+	phone.digits = phone.digits[:min(len(phone.digits), maxRecordedDigits)]
+	a.recordRefusal(c, phone, text, err)
 }
 
 // maxRecordedDigits is the maximum number of digits recorded for an invalid destination.
 const maxRecordedDigits = 20
 
 // recordRefusal counts a refused message for its account, and passes it to Options.OnRefusal.
-func (a *Acceptor) recordRefusal(c Client, msg streak.Message, err error) {
+func (a *Acceptor) recordRefusal(c Client, to recordedPhone, text streak.Hash, err error) {
 	reason, now := refusal.Of(err), a.node.Now()
-	a.metrics.refusedFor(c.Account, msg, reason, err, now)
-	detail := refusalDetail(reason, msg.Phone, err)
+	a.metrics.refusedFor(c.Account, streak.Message{Phone: to.digits, Text: text}, reason, err, now)
+	detail := refusalDetail(reason, to.digits, err)
+	if to.isExcerpt && reason.Status == smpp.StatusInvDstAdr {
+		detail = "the address had further characters besides this number"
+	}
 	if cure := a.policy.Cure(c.Account, err); cure != "" {
 		detail = strings.TrimPrefix(detail+"; "+cure, "; ")
 	}
@@ -107,7 +113,7 @@ func (a *Acceptor) recordRefusal(c Client, msg streak.Message, err error) {
 	if a.onRefusal != nil {
 		a.onRefusal(refusal.Submit{
 			At: now, Account: c.Account, Status: reason.Status.String(), Reason: reason.Name, Detail: detail,
-			Phone: strings.Clone(msg.Phone), // a substring would keep the whole PDU in memory
+			Phone: strings.Clone(to.digits), // a substring would keep the whole PDU in memory
 		})
 	}
 }
@@ -131,18 +137,32 @@ func refusalDetail(reason refusal.Reason, phone string, err error) string {
 	return detail
 }
 
+// A recordedPhone is the number under which a search finds a submit, and by which it is erased.
+type recordedPhone struct {
+	digits    string
+	isExcerpt bool // the address was invalid, and had further characters
+}
+
+// dialledMobile matches a mainland mobile number, alone or after a prefix for dialling. 17951 selects
+// cheaper long-distance calls.
+var dialledMobile = regexp.MustCompile(`^(?:0|86|0086|17951)?(1[3-9]\d{9})$`)
+
 // phoneOf returns the normalized phone number for a destination address. A faulty client can
-// put any text into the address. So for an invalid address, phoneOf returns only the digits.
-func (a *Acceptor) phoneOf(account string, ton uint8, addr string) string {
+// put any text into the address. For an invalid address, phoneOf therefore returns the first
+// mainland mobile number in it, or else only its digits.
+func (a *Acceptor) phoneOf(account string, ton uint8, addr string) recordedPhone {
+	countryCode := "86"
 	if acct := a.policy.Load().Accounts[account]; acct != nil {
-		if phone, err := policy.NormalizePhone(addr, ton, acct.CountryCode); err == nil {
-			return phone
+		countryCode = acct.CountryCode
+	}
+	if phone, err := policy.NormalizePhone(addr, ton, countryCode); err == nil {
+		return recordedPhone{digits: phone}
+	}
+	runs := strings.FieldsFunc(pasted.Clean(addr), func(r rune) bool { return r < '0' || r > '9' })
+	for _, run := range runs {
+		if mobile := dialledMobile.FindStringSubmatch(run); mobile != nil {
+			return recordedPhone{digits: mobile[1], isExcerpt: true}
 		}
 	}
-	return provider.BareNumber(strings.Map(func(r rune) rune {
-		if r < '0' || r > '9' {
-			return -1
-		}
-		return r
-	}, addr))
+	return recordedPhone{digits: provider.BareNumber(strings.Join(runs, ""))}
 }

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"strings"
 
+	"smppbridge/bridge/internal/pasted"
 	"smppbridge/bridge/provider"
 	"smppbridge/smpp"
 )
@@ -56,8 +57,8 @@ func readPhone(addr string, ton uint8, countryCode string) (phone string, mainla
 	return phone, false, nil
 }
 
-// stripSeparators removes spaces, dots, dashes and brackets. The result "plus" is true if addr
-// starts with "+". ok is false if addr has other characters or no digits.
+// stripSeparators cleans addr, and removes spaces, dots, dashes and brackets. The result "plus" is true
+// if addr starts with "+". ok is false if addr has other characters or no digits.
 func stripSeparators(addr string) (digits string, plus, ok bool) {
 	clean := true
 	for i := 0; i < len(addr); i++ {
@@ -69,7 +70,7 @@ func stripSeparators(addr string) (digits string, plus, ok bool) {
 	if clean {
 		return addr, false, addr != ""
 	}
-	if addr, ok = cutFraction(addr); !ok {
+	if addr, ok = cutFraction(pasted.Clean(addr)); !ok {
 		return "", false, false
 	}
 	var b strings.Builder

@@ -2,9 +2,14 @@ package policy
 
 import (
 	"errors"
+	"math/rand/v2"
+	"slices"
+	"strings"
 	"testing"
+	"unicode"
 
 	"smppbridge/smpp"
+	"smppbridge/store"
 )
 
 func TestNormalizePhone(t *testing.T) {
@@ -35,6 +40,14 @@ func TestNormalizePhone(t *testing.T) {
 		{"dots between groups", "139.0013.000.0", 0, "86", "13900130000"},
 		{"dot before a group of zeros", "9123.0000", 0, "852", "85291230000"},
 		{"dot before the last two digits", "139001300.00", 0, "86", "13900130000"},
+		{"direction marks", "\u202d139 0013 9000\u202c", 0, "86", "13900139000"},
+		{"no-break spaces", "139\u00a00013\u00a09000", 0, "86", "13900139000"},
+		{"full-width characters", "（＋８６）１３９－００１３－９０００", 0, "86", "13900139000"},
+		{"country code in brackets", "(+852) 9123 4567", 0, "86", "85291234567"},
+		{"plus in later brackets", "139(+86)00139000", 0, "86", ""},
+		{"two numbers", "13900139000、13900139001", 0, "86", ""},
+		{"German national form", "0176 12345678", 0, "86", ""},
+		{"0 after a country code", "(+44) (0)7700 900123", 0, "86", "4407700900123"},
 		{"empty", "", 0, "86", ""},
 		{"letters", "1380013800A", 0, "86", ""},
 		{"mainland too short", "+861380013800", 0, "86", ""},
@@ -87,5 +100,64 @@ func TestNumbersOfTheAccountsCountry(t *testing.T) {
 		if got, err := acct.NewMessage(m, fieldNow); err != nil || got.Phone != want {
 			t.Errorf("destination %s: Phone = %q, want %s; err = %v", addr, got.Phone, want, err)
 		}
+	}
+}
+
+// releasedDigits is stripSeparators as in release 0.16.0, which cleans no address. All other steps
+// of readPhone see only its results.
+func releasedDigits(addr string) (digits string, plus, ok bool) {
+	if addr, ok = cutFraction(addr); !ok {
+		return "", false, false
+	}
+	addr, plus = strings.CutPrefix(addr, "+")
+	digits = strings.NewReplacer(" ", "", "-", "", ".", "", "(", "", ")", "").Replace(addr)
+	return digits, plus, digits != "" && strings.Trim(digits, "0123456789") == ""
+}
+
+// randomAddress returns a number with a random prefix and ending, and with random insertions.
+func randomAddress(random *rand.Rand) string {
+	pick := func(from ...string) string { return from[random.IntN(len(from))] }
+	addr := []rune(pick("", "", "", "+", "0", "00", "86", "+86", "0086", "(86)", "+(86)", "(+86)", "( +1 )", "（＋８６）", "+44 (0)", "+852", "+886 0") +
+		pick("13900139000", "13105550123", "17612345678", "7700900123", "91234567", "912345678", "１３９００１３９０００") +
+		pick("", "", "", ".0", ".00", ".5", "。0", "/1", "转1"))
+	for range random.IntN(4) {
+		extra := pick(" ", " ", "-", ".", "(", ")", "+", "0", "7", "\t", "\u00a0", "\u3000", "\u2028", "\u202d", "\ufeff", "－", "５", "x")
+		addr = slices.Insert(addr, random.IntN(len(addr)+1), []rune(extra)...)
+	}
+	return string(addr)
+}
+
+// An address that release 0.16.0 accepts keeps its number. That release also reads the same number
+// from each stored address, as it must after a rollback.
+func TestCleaningChangesNoNumber(t *testing.T) {
+	a := compile1(t, numbersPolicy, "any")
+	random := rand.New(rand.NewPCG(1, 2))
+	var acceptedBefore, onlyNow int
+	for range 50000 {
+		addr := randomAddress(random)
+		digits, plus, ok := stripSeparators(addr)
+		oldDigits, oldPlus, oldOK := releasedDigits(addr)
+		switch {
+		case oldOK && (!ok || digits != oldDigits || plus != oldPlus):
+			t.Fatalf("%q is read as %s, %t, %t; want %s, %t as before", addr, digits, plus, ok, oldDigits, oldPlus)
+		case oldOK:
+			acceptedBefore++
+		case ok:
+			onlyNow++
+		}
+		var m store.Message
+		if a.setDestination(&m, store.Address{Addr: addr}, submittedSchedule{}) != nil {
+			continue
+		}
+		if stored, storedPlus, storedOK := releasedDigits(m.Dest.Addr); !storedOK || stored != digits || storedPlus != plus {
+			t.Fatalf("%q is stored as %q, which the release reads as %s, %t; want %s, %t", addr, m.Dest.Addr, stored, storedPlus, digits, plus)
+		}
+		isASCII := !strings.ContainsFunc(addr, func(r rune) bool { return r > unicode.MaxASCII })
+		if oldOK && isASCII && m.Dest.Addr != addr {
+			t.Fatalf("%q is stored as %q, so its receipt would change", addr, m.Dest.Addr)
+		}
+	}
+	if acceptedBefore < 5000 || onlyNow < 5000 {
+		t.Errorf("%d addresses were accepted before, and %d only now; want 5000 of each", acceptedBefore, onlyNow)
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"smppbridge/bridge/internal/nanp"
+	"smppbridge/bridge/internal/pasted"
 	"smppbridge/bridge/provider"
 )
 
@@ -49,7 +50,7 @@ func (v Value) RestorePlus(limit int) string {
 		if !hasRawPlus || number == "" || number[0] == '+' {
 			continue
 		}
-		doubtful := i > 0 && provider.IsMainlandMobile(bareDigits(number))
+		doubtful := i > 0 && provider.IsMainlandMobile(bareDigits(pasted.Clean(number)))
 		if !doubtful || continuesAbroad(phones[0], strings.HasPrefix(phone, "  ")) {
 			phones[i] = "+" + number
 		}
@@ -95,7 +96,7 @@ func (v Value) SplitPhones(list, separators string) iter.Seq[string] {
 	}
 }
 
-// splitWithGaps yields each number of a list after its gap, the text between it and the previous number.
+// splitWithGaps yields each cleaned number of a list after its gap, the text between it and the previous number.
 func splitWithGaps(list, separators string) iter.Seq2[string, string] {
 	isSeparator := func(r rune) bool { return strings.ContainsRune(separators, r) }
 	return func(yield func(gap, phone string) bool) {
@@ -107,7 +108,7 @@ func splitWithGaps(list, separators string) iter.Seq2[string, string] {
 			}
 			var gap string
 			gap, rest, _ = strings.Cut(rest, phone)
-			if !yield(gap, strings.ReplaceAll(phone, string(rawPlus), " ")) {
+			if !yield(gap, pasted.Clean(strings.ReplaceAll(phone, string(rawPlus), " "))) {
 				return
 			}
 		}

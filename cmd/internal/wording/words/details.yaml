@@ -12,6 +12,7 @@ detail.template_paused: ["template {1} is paused", "模板 {1}"]
 
 # Phone numbers.
 detail.digits: ["the number has {1} digits, but a mainland mobile number has 11", "该号码有 {1} 位，而中国内地手机号应为 11 位"]
+detail.further_characters: ["the address had further characters besides this number", "提交的号码字段除该号码外还有其他字符"]
 detail.blocked: ["the number is on the bridge's blocklist", "该号码已被屏蔽（在网关的黑名单中）"]
 detail.numbers: ["the template's numbers setting does not allow this destination", "模板的 numbers 设置不允许该号码"]
 detail.ambiguous: ["the API would mistake this international destination for a mainland number", "服务商会把该国际号码误认为内地号码"]

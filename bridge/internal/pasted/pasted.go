@@ -1,0 +1,22 @@
+// Package pasted cleans phone numbers that people have typed or pasted into a client's records.
+package pasted
+
+import (
+	"regexp"
+
+	"smppbridge/configs/textfile"
+)
+
+// bracketedCode matches a leading country code such as "(+86)". Without the "+", the brackets are
+// ordinary separators.
+var bracketedCode = regexp.MustCompile(`^ *\( *(\+\d{1,3}) *\)`)
+
+// Clean removes invisible characters and the brackets around a leading country code, and converts
+// full-width characters to ASCII. It keeps separators, because receipts repeat the address.
+func Clean(addr string) string {
+	addr = textfile.Fold(addr)
+	if code := bracketedCode.FindStringSubmatch(addr); code != nil {
+		return code[1] + addr[len(code[0]):]
+	}
+	return addr
+}
