@@ -68,16 +68,16 @@ func (f fields) addFromForm(name string, v field.Value, declared charset.Charset
 	if v.Irregular {
 		return badBody("is neither a JSON object nor a urlencoded form")
 	}
+	if own, ok := charset.Of(v.ContentType); ok {
+		declared = own
+	}
 	switch {
 	case name == "phone":
-		v.Text = v.RestorePlus(field.MaxPhones)
+		v.Text = v.RestorePlus(field.MaxPhones, declared.Decode)
 	case name == "send_at" && v.Format == field.URLEncoded:
 		if zone := len(v.Text) - len("+08:00"); zone > 0 && v.Text[zone] == ' ' {
 			v.Text = v.Text[:zone] + "+" + v.Text[zone+1:]
 		}
-	}
-	if own, ok := charset.Of(v.ContentType); ok {
-		declared = own
 	}
 	v.Text = declared.Decode(v.Text)
 	return f.add(name, v)

@@ -68,11 +68,22 @@ func TestPlusInForm(t *testing.T) {
 		"%2B13105550100%2C+13900139000":     "[+13105550100 13900139000]",
 		"%20%2B85291234567,%20+85361234567": "[+85291234567 +85361234567]",
 		"13800138000,+１３９００１３９０００":          "[13800138000 １３９００１３９０００]",
+		"%E2%80%AD+13105550100":             "[+13105550100]",
+		"13800138000,+(%2B86)13900139000":   "[13800138000 (+86)13900139000]",
+		"13800138000,+%E2%80%AD%2B86139":    "[13800138000 +86139]",
 		"13800138000.0,+13900139000.0":      "[13800138000.0 13900139000.0]",
 	} {
 		if q, err := decodeRequest([]byte("content=x&phone="+field), ""); err != nil || fmt.Sprint(q.phones) != want {
 			t.Errorf("%s: phones = %v, error = %v; want %s", field, q.phones, err, want)
 		}
+	}
+}
+
+func TestBlankBeforeFullWidthDigitInGBK(t *testing.T) {
+	body := "content=x&phone=13800138000,+%A3%B13900139000"
+	q, err := decodeRequest([]byte(body), "application/x-www-form-urlencoded; charset=GBK")
+	if want := "[13800138000 １3900139000]"; err != nil || fmt.Sprint(q.phones) != want {
+		t.Errorf("phones = %v, error = %v; want %s", q.phones, err, want)
 	}
 }
 

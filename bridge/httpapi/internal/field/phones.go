@@ -7,6 +7,7 @@ import (
 	"smppbridge/bridge/internal/nanp"
 	"smppbridge/bridge/internal/pasted"
 	"smppbridge/bridge/provider"
+	"smppbridge/configs/textfile"
 )
 
 // Many callers do not escape the "+" before a country code, although it means a blank in a form.
@@ -36,26 +37,35 @@ func continuesAbroad(first string, twoBlanks bool) bool {
 
 // RestorePlus returns the text of a list of numbers for the HTTP API. A caller that escapes its
 // commas would also escape a "+", so only raw commas count here. Numbers beyond the limit stay as
-// they are.
-func (v Value) RestorePlus(limit int) string {
+// they are. The result is still in the caller's charset, which decode converts to UTF-8.
+func (v Value) RestorePlus(limit int, decode func(string) string) string {
 	if v.Format != URLEncoded {
 		return v.Text
 	}
 	phones := strings.SplitN(v.urlencoded, ",", limit+1)
 	for i, raw := range phones {
 		phone, _ := unescape(raw, ' ')
-		number := strings.TrimLeft(phone, " ")
+		number := trimLeadingBlanks(phone)
 		phones[i] = number
-		hasRawPlus := strings.HasPrefix(strings.TrimLeft(strings.ReplaceAll(raw, "%20", ""), " "), "+")
-		if !hasRawPlus || number == "" || number[0] == '+' {
+		withPluses, _ := unescape(raw, '+')
+		hasPlus := strings.HasPrefix(trimLeadingBlanks(withPluses), "+")
+		cleaned := pasted.Clean(decode(number))
+		if !hasPlus || cleaned == "" || cleaned[0] == '+' {
 			continue
 		}
-		doubtful := i > 0 && provider.IsMainlandMobile(bareDigits(pasted.Clean(number)))
+		doubtful := i > 0 && provider.IsMainlandMobile(bareDigits(cleaned))
 		if !doubtful || continuesAbroad(phones[0], strings.HasPrefix(phone, "  ")) {
 			phones[i] = "+" + number
 		}
 	}
 	return strings.Join(phones, ",")
+}
+
+// isInvisible reports whether cleaning removes r from a number. Such a character must not hide an unescaped "+".
+func isInvisible(r rune) bool { return textfile.Fold(string(r)) == "" }
+
+func trimLeadingBlanks(phone string) string {
+	return strings.TrimLeftFunc(phone, func(r rune) bool { return r == ' ' || isInvisible(r) })
 }
 
 // PhoneList returns v in the form that SplitPhones needs, still in the caller's charset.
@@ -79,7 +89,8 @@ func (v Value) SplitPhones(list, separators string) iter.Seq[string] {
 	if v.Format == URLEncoded && strings.Contains(separators, " ") {
 		separators += string(rawPlus)
 	}
-	numbers := splitWithGaps(list, separators)
+	visible := strings.Join(strings.FieldsFunc(list, isInvisible), "")
+	numbers := splitWithGaps(visible, separators)
 	return func(yield func(string) bool) {
 		p := newPlusRule(v.urlencoded, numbers)
 		for gap, phone := range numbers {
