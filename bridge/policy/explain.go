@@ -152,7 +152,8 @@ func (x *Explainer) Explain(text string, n int) Explanation {
 	if e.Match != nil { // The fallback may have refused the text, and a template taken its signature as text.
 		e.SignName = e.Match.SignName
 	}
-	_, uncutErr := a.findTemplate(text, namedContent{})
+	byFallback := e.Match != nil && e.Match.Fallback
+	_, uncutErr := a.findTemplate(text, namedContent{keepsSignature: byFallback})
 	shortened := e.Match != nil && uncutErr != nil
 	for _, c := range found.Candidates {
 		if c.Code == a.FallbackTemplate && e.Why != "" && !shortened {

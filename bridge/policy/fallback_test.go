@@ -172,6 +172,19 @@ func TestFallbackPrecedesSignatureAsText(t *testing.T) {
 	}
 }
 
+func TestExplanationOfAFallbackThatShortens(t *testing.T) {
+	x := Explainer{account: *compile1(t, brandPolicy, "short")}
+	e := x.Explain("【远山】设备"+strings.Repeat("甲", 25)+"状态变化。", 8)
+	if e.Match == nil || !strings.Contains(e.Match.Params, "…") {
+		t.Fatalf("match = %+v, want a shortened value", e.Match)
+	}
+	for _, c := range e.Candidates {
+		if c.Difference == fallbackRemark(nil) {
+			t.Errorf("%s: %s, although the text is shortened", c.Template, c.Difference)
+		}
+	}
+}
+
 func TestWithdrawnFallbackYieldsToSignatureAsText(t *testing.T) {
 	const text = "【远山】设备A1状态变化。"
 	a := compile1(t, replaceOne(t, brandPolicy, "routes:", "classes: {notice: {on_withdrawn: refuse}}\nroutes:"), "whole")
