@@ -240,6 +240,11 @@ func TestOptOutList(t *testing.T) {
 		if !errors.As(err, &bad) || bad.Index != 1 || strings.Contains(err.Error(), "nobody") {
 			t.Errorf("error for an invalid entry = %v, want a BadNumber with index 1", err)
 		}
+		for _, decimal := range []string{"+447700900123.000\u202c", "+447700900123．５"} {
+			if _, err := r.SetOptOuts(ctx, "shop", []string{decimal}, true); !errors.As(err, &bad) {
+				t.Errorf("error for %q = %v, want a BadNumber", decimal, err)
+			}
+		}
 		if _, err := r.SetOptOuts(ctx, "nobody", nil, true); !errors.Is(err, bridge.ErrNoAccount) {
 			t.Errorf("error for an unknown account = %v, want ErrNoAccount", err)
 		}
