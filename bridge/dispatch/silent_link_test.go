@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"smppbridge/bridge/provider"
 	"smppbridge/smpp"
 )
 
@@ -146,5 +147,21 @@ func TestOnlyAClosedCircuitIsResumed(t *testing.T) {
 	c.resume(now, &before)
 	if c.state != circuitHalfOpen {
 		t.Errorf("the circuit is %v, want half-open", c.state)
+	}
+}
+
+func TestFiveTimeoutsDuringASuspensionNeedAProbe(t *testing.T) {
+	for timeouts, want := range map[int]circuitState{4: circuitClosed, 5: circuitHalfOpen} {
+		var x routeState
+		now := time.Now()
+		before := x.circuit
+		x.circuit.suspend(now, "not_bound")
+		for range timeouts {
+			x.learnWhileSuspended(new(call), &provider.Answer{Outage: true})
+		}
+		x.circuit.resume(now, &before)
+		if x.circuit.state != want {
+			t.Errorf("after %d timeouts, the circuit is %v, want %v", timeouts, x.circuit.state, want)
+		}
 	}
 }
