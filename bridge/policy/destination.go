@@ -15,6 +15,8 @@ import (
 type destination struct {
 	phone    string
 	mainland bool
+	// doubtful is the number of an unknown destination that is only presumed to be abroad.
+	doubtful string
 }
 
 // destinationOf returns the destination of an address. It is unknown if the country is in doubt,
@@ -22,20 +24,26 @@ type destination struct {
 func (a *Account) destinationOf(to store.Address) destination {
 	habitUnknown := a.TON1 == "" && a.formOf(to) == formAmbiguous && a.evidence.reading() == 0
 	phone, mainland, err := a.readAddress(to)
-	if err != nil || habitUnknown {
+	if err != nil {
 		return destination{}
+	}
+	if habitUnknown {
+		return destination{doubtful: phone}
 	}
 	// Numbers in North America have 11 digits too, so this is a mistyped number.
 	if strings.HasPrefix(phone, "1") && len(phone) != 11 {
 		return destination{}
 	}
-	return destination{phone, mainland}
+	return destination{phone: phone, mainland: mainland}
 }
 
 // storedDestination is like destinationOf, for an accepted message. The account's habit may have
 // become known since the submit, so the stored country must agree.
 func (a *Account) storedDestination(m *store.Message) destination {
 	d := a.destinationOf(m.Dest)
+	if d.phone == "" {
+		return d
+	}
 	mainland, certain := storedAsMainland(m)
 	if d.phone != m.Phone || certain && provider.IsMainlandMobile(m.Phone) && mainland != d.mainland {
 		return destination{}
@@ -46,6 +54,11 @@ func (a *Account) storedDestination(m *store.Message) destination {
 // allows reports whether t may go to d. t may be nil.
 func (d destination) allows(t *Template) bool {
 	return d.phone == "" || t == nil || t.AllowedNumbers.check(d.phone, d.mainland) == nil
+}
+
+// passes is like allows, but also false if t will be refused for a number whose country is in doubt.
+func (d destination) passes(t *Template) bool {
+	return d.allows(t) && destination{phone: d.doubtful}.allows(t)
 }
 
 // matchFor is like matchOrFallBack, but prefers the templates that may go to n.to. If the text has

@@ -36,7 +36,7 @@ func (a *Account) preferFallback(n namedContent, find func(namedContent) (templa
 // isUsable reports whether a match passes the later checks of its phone, signature and template.
 func (a *Account) isUsable(match template.Match, n namedContent) bool {
 	t := a.templateByCode[match.Code]
-	return n.to.allows(t) && !a.namesOtherSignature(n, match) && a.checkWithdrawn(t, match.SignName) == nil
+	return n.to.passes(t) && !a.namesOtherSignature(n, match) && a.checkWithdrawn(t, match.SignName) == nil
 }
 
 // match is like set.Match, but may read a signature as text although the account has a fallback.

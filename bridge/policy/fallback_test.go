@@ -172,6 +172,15 @@ func TestFallbackPrecedesSignatureAsText(t *testing.T) {
 	}
 }
 
+// While the client's habit is unknown, a number with TON 1 that could be North American is read as such.
+func TestMainlandFallbackYieldsForADoubtfulCountry(t *testing.T) {
+	x := Explainer{account: *compile1(t, brandPolicy, "whole")}
+	draft := Draft{Text: "【远山】预约已改到周五。", Dest: store.Address{TON: 1, Addr: "13105550100"}}
+	if m, _, err := x.Preview(&draft, fieldNow); err != nil || m.TemplateCode != "SMS_6" {
+		t.Errorf("sent with %q, error %v; want SMS_6", m.TemplateCode, err)
+	}
+}
+
 func TestExplanationOfAFallbackThatShortens(t *testing.T) {
 	x := Explainer{account: *compile1(t, brandPolicy, "short")}
 	e := x.Explain("【远山】设备"+strings.Repeat("甲", 25)+"状态变化。", 8)

@@ -118,7 +118,7 @@ func (l *List) MaySubmitAddress(msg *store.Message, to store.Address) (caps uint
 // template may not go there.
 func (l *List) contentFor(msg *store.Message, to store.Address) error {
 	d := l.account.destinationOf(to)
-	if l.named || d.allows(l.account.templateByCode[l.content.TemplateCode]) {
+	if l.named || d.passes(l.account.templateByCode[l.content.TemplateCode]) {
 		*msg = l.content
 		return l.err
 	}
