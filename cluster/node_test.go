@@ -14,6 +14,7 @@ import (
 
 	"smppbridge/cluster/raftlog"
 	"smppbridge/cluster/testdata/faketime"
+	"smppbridge/cluster/testdata/lowport"
 	"smppbridge/store"
 )
 
@@ -342,10 +343,12 @@ func writeFile(t *testing.T, path string, b []byte) {
 	}
 }
 
-// freeAddr returns an address that a node can reuse across restarts. Few other tests listen on
-// 127.0.0.3, so the port is likely to stay free.
+// freeAddr returns an address that a node can reuse across restarts.
 func freeAddr(t *testing.T) string {
 	t.Helper()
+	if !faketime.Active() {
+		return lowport.FreeAddr(t)
+	}
 	l, err := faketime.Listen("127.0.0.3:0")
 	if err != nil {
 		t.Fatal(err)

@@ -2,13 +2,14 @@ package aliyun
 
 import (
 	"io"
-	"net"
 	"net/http"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 	"time"
+
+	"smppbridge/cluster/testdata/lowport"
 )
 
 // remoteSources returns the credential sources that query a server. Each source's error
@@ -30,18 +31,6 @@ func remoteSources(t *testing.T) map[string]func(url string) (*Temporary, error)
 			return FromInstance(InstanceRole{Name: "ecs", Endpoint: url}, nil)
 		},
 	}
-}
-
-// unusedURL returns a URL on which no server listens. An outgoing connection occupies the URL's
-// port throughout the test, so no other program can listen there.
-func unusedURL(t *testing.T) string {
-	t.Helper()
-	conn, err := net.Dial("tcp", serve(t, respond(200, "")).Listener.Addr().String())
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = conn.Close() })
-	return "http://" + conn.LocalAddr().String()
 }
 
 // Each credential source returns an error for every kind of server failure. The error can
@@ -89,7 +78,7 @@ func TestSourcesFail(t *testing.T) {
 				if tt.name == "hangs" {
 					limit = 50 * time.Millisecond
 				}
-				url := unusedURL(t)
+				url := "http://" + lowport.FreeAddr(t)
 				if tt.answer != nil {
 					url = serve(t, tt.answer).URL
 				}

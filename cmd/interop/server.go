@@ -16,7 +16,7 @@ import (
 	"text/template"
 	"time"
 
-	"smppbridge/cmd/internal/daemontest"
+	"smppbridge/cluster/testdata/lowport"
 )
 
 // A server is a running program that listens on a port.
@@ -108,7 +108,7 @@ func redact(err error) error {
 // freePorts finds free ports for programs that cannot listen on port 0.
 func freePorts(ports ...*int) error {
 	for _, p := range ports {
-		l, err := daemontest.ListenLow()
+		l, err := lowport.TryListen()
 		if err != nil {
 			return err
 		}

@@ -18,6 +18,7 @@ import (
 
 	"github.com/rogpeppe/go-internal/testscript"
 
+	"smppbridge/cluster/testdata/lowport"
 	"smppbridge/cmd/internal/daemontest"
 	"smppbridge/cmd/smppbridged/internal/nodetest"
 )
@@ -68,7 +69,7 @@ func scriptAddr(ts *testscript.TestScript, _ bool, args []string) {
 	syscall.ForkLock.RLock()
 	defer syscall.ForkLock.RUnlock()
 	for _, name := range args {
-		l, err := daemontest.ListenLow()
+		l, err := lowport.TryListen()
 		ts.Check(err)
 		ts.Setenv(name, l.Addr().String())
 		// Keep each port open until scriptAddr returns, so that no port is chosen twice.

@@ -20,6 +20,7 @@ import (
 	"smppbridge/bridge/refusal"
 	"smppbridge/bridge/statetest"
 	"smppbridge/cluster/gather"
+	"smppbridge/cluster/testdata/lowport"
 	"smppbridge/cmd/internal/daemontest"
 	"smppbridge/cmd/internal/policytext"
 	"smppbridge/cmd/smppbridged/internal/node"
@@ -153,18 +154,12 @@ type benchDaemon struct {
 
 // startBenchDaemon starts a node with a copy of the records. Without records, it waits to be joined.
 func startBenchDaemon(b *testing.B, program, id, records string, accounts int) *benchDaemon {
-	addr := func() string {
-		l, err := daemontest.ListenLow()
-		benchMust(b, err)
-		defer l.Close()
-		return l.Addr().String()
-	}
-	d, dir := &benchDaemon{admin: addr(), cluster: addr()}, b.TempDir()
+	d, dir := &benchDaemon{admin: lowport.FreeAddr(b), cluster: lowport.FreeAddr(b)}, b.TempDir()
 	hash, err := policytext.HashPassword("secret")
 	benchMust(b, err)
 	for name, text := range map[string]string{
-		"node.yaml":   fmt.Sprintf(overviewNodeConfig, dir, id, addr(), d.admin, d.cluster, records != "", addr()),
-		"policy.yaml": string(consoleBenchPolicy(addr(), []byte(hash), accounts)),
+		"node.yaml":   fmt.Sprintf(overviewNodeConfig, dir, id, lowport.FreeAddr(b), d.admin, d.cluster, records != "", lowport.FreeAddr(b)),
+		"policy.yaml": string(consoleBenchPolicy(lowport.FreeAddr(b), []byte(hash), accounts)),
 		"key":         "key\nsecret\n",
 	} {
 		benchMust(b, os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600))

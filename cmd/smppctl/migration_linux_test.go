@@ -4,8 +4,6 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"net"
-	"net/http"
-	"net/http/httptest"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -127,14 +125,13 @@ type migration struct {
 	env       []string
 	sim       *aliyunsim.Server
 	reportURL string
-	addresses *strings.Replacer  // maps addresses in migration.md to the test servers
-	reserved  []*httptest.Server // These servers reserve the node's ports until the node starts.
+	addresses *strings.Replacer // maps addresses in migration.md to the test servers
 }
 
 func newMigration(t *testing.T) *migration {
 	smsc := startDevNode(t)
 	m := &migration{t: t, check: smsc.check, dir: t.TempDir()}
-	smppAddr, admin, callback := m.reservePort(), m.reservePort(), m.reservePort()
+	smppAddr, admin, callback := daemontest.FreeAddr(t), daemontest.FreeAddr(t), daemontest.FreeAddr(t)
 	_, centrePort, _ := strings.Cut(smsc.addrs["SMPP"], ":")
 	m.addresses = strings.NewReplacer("127.0.0.1:18080", m.startSimulator(), "127.0.0.1:2775", smppAddr,
 		"port = 2776", "port = "+centrePort, "smsc.example.com:2775", smsc.addrs["SMPP"])
@@ -148,18 +145,11 @@ func newMigration(t *testing.T) *migration {
 		"filing.key":       "filing-key\nfiling-secret\n",
 		"sending.key":      "sim-key\nsim-secret\n",
 		"callback_secret":  migrationSecret,
-		"smppbridged.yaml": fmt.Sprintf(migrationNode, m.dir, smppAddr, admin, callback, m.reservePort()),
+		"smppbridged.yaml": fmt.Sprintf(migrationNode, m.dir, smppAddr, admin, callback, daemontest.FreeAddr(t)),
 	} {
 		m.check(os.WriteFile(filepath.Join(m.dir, name), []byte(content), 0o600))
 	}
 	return m
-}
-
-func (m *migration) reservePort() string {
-	server := httptest.NewServer(http.NotFoundHandler())
-	m.t.Cleanup(server.Close)
-	m.reserved = append(m.reserved, server)
-	return server.Listener.Addr().String()
 }
 
 // startSimulator starts a simulated Alibaba Cloud API and returns its address. At first, the
@@ -248,9 +238,6 @@ func (m *migration) editPolicy(s pageStep) {
 
 func (m *migration) startNode(command string) {
 	m.run(pageStep{command: "smppctl config check smppbridged.yaml"})
-	for _, server := range m.reserved {
-		server.Close()
-	}
 	node := m.shell("exec " + command)
 	node.Stderr = m.t.Output()
 	m.check(node.Start())

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"smppbridge/cluster/testdata/lowport"
 	"smppbridge/cmd/internal/adminapi"
 )
 
@@ -33,7 +34,8 @@ func startDraftNode(t *testing.T) (*httptest.Server, func(stdin, args string, wa
 	mux.HandleFunc("GET /v1/unmatched", func(w http.ResponseWriter, r *http.Request) {
 		json.NewEncoder(w).Encode(adminapi.UnmatchedTexts{Texts: strings.Fields(numberedTexts(r.FormValue("account") + "的雨伞%d已归还。"))})
 	})
-	srv := httptest.NewServer(mux)
+	srv := &httptest.Server{Listener: lowport.Listen(t), Config: &http.Server{Handler: mux}} // Some tests close it.
+	srv.Start()
 	t.Cleanup(srv.Close)
 	return srv, func(stdin, args string, want ...string) {
 		t.Helper()

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"smppbridge/cluster/testdata/lowport"
 	"smppbridge/smpp"
 )
 
@@ -29,10 +30,7 @@ func TestSessionsGoRoundTheNodes(t *testing.T) {
 // The first node accepts one session and then goes down. smppload must reconnect that session
 // to the second node.
 func TestReconnectFindsAnotherNode(t *testing.T) {
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
+	l := lowport.Listen(t)
 	died := make(chan error, 1)
 	go func() { died <- bindAndClose(l) }()
 	c := &fakeSMSC{password: "secret"}

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"flag"
 	"fmt"
-	"net"
 	"slices"
 	"sync"
 	"testing"
@@ -14,6 +13,7 @@ import (
 
 	"go.uber.org/goleak"
 
+	"smppbridge/cluster/testdata/lowport"
 	"smppbridge/smpp"
 )
 
@@ -72,10 +72,7 @@ func (c *fakeSMSC) serve(t *testing.T) string {
 	t.Helper()
 	c.queues = make(map[*smpp.Session][]*smpp.DeliverSM)
 	c.phones, c.texts = make(map[string]int), make(map[string]int)
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
+	l := lowport.Listen(t) // After a drain, the port must refuse connections.
 	if c.tls != nil {
 		l = tls.NewListener(l, c.tls)
 	}

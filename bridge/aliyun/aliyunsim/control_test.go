@@ -11,6 +11,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"smppbridge/cluster/testdata/lowport"
 )
 
 // controlRequest sends a request to the simulator's control API and returns the HTTP status. If
@@ -109,10 +111,8 @@ func TestControlLedger(t *testing.T) {
 
 func TestControlReports(t *testing.T) {
 	s := newServer(t, func(c *Config) { c.Reports.Timeout = time.Minute })
-	// A closed server simulates a bridge node that has not started yet.
-	absent := httptest.NewServer(nil)
-	absent.Close()
-	if status := controlRequest(t, s, "PUT /sim/reports/url", `{"url":"`+absent.URL+`"}`, nil); status != http.StatusNoContent || !s.pusher.enabled() {
+	absent := "http://" + lowport.FreeAddr(t) // a bridge node that has not started yet
+	if status := controlRequest(t, s, "PUT /sim/reports/url", `{"url":"`+absent+`"}`, nil); status != http.StatusNoContent || !s.pusher.enabled() {
 		t.Errorf("PUT url: status = %d, want 204 and pushes enabled", status)
 	}
 	if err := s.SetFaults(Faults{{Kind: FaultReportWithhold}}); err != nil {

@@ -11,19 +11,14 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"smppbridge/cluster/testdata/lowport"
 )
 
 // runTwo serves s on two endpoints until the test ends.
 func runTwo(t *testing.T, s *Server) (first, second string) {
 	t.Helper()
-	var list []net.Listener
-	for range 2 {
-		ln, err := net.Listen("tcp", "127.0.0.1:0")
-		if err != nil {
-			t.Fatal(err)
-		}
-		list = append(list, ln)
-	}
+	list := []net.Listener{lowport.Listen(t), lowport.Listen(t)} // An outage can close a port for a time.
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan error, 1)
 	go func() { done <- s.Run(ctx, list[0], list[1]) }()

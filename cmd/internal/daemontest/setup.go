@@ -2,21 +2,19 @@ package daemontest
 
 import (
 	"context"
-	"fmt"
-	"math/rand/v2"
 	"net"
 	"os"
 	"path/filepath"
 	"slices"
 	"sync"
 	"sync/atomic"
-	"syscall"
 	"testing"
 	"time"
 
 	"github.com/alexedwards/argon2id"
 
 	"smppbridge/bridge/aliyun/aliyunsim"
+	"smppbridge/cluster/testdata/lowport"
 )
 
 // RetryEvery returns n equal delays for a simulator's pushes.
@@ -27,11 +25,7 @@ func RetryEvery(d time.Duration, n int) []time.Duration {
 // ServeSimulator runs the simulator until the test ends, and returns its address.
 func ServeSimulator(t *testing.T, sim *aliyunsim.Server) string {
 	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	return ServeSimulatorOn(t, sim, l)
+	return ServeSimulatorOn(t, sim, lowport.Listen(t)) // An outage can close the port for a time.
 }
 
 // ServeSimulatorOn is like ServeSimulator, with the given listener.
@@ -56,38 +50,10 @@ func WriteFile(t testing.TB, path, text string) {
 	}
 }
 
-// FreeAddr returns a loopback address that was free a moment ago.
+// FreeAddr returns a loopback address that refuses connections until the test listens on it.
 func FreeAddr(t testing.TB) string {
 	t.Helper()
-	// The lock keeps the child processes of other tests from inheriting the socket.
-	syscall.ForkLock.RLock()
-	defer syscall.ForkLock.RUnlock()
-	l, err := ListenLow()
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer l.Close()
-	return l.Addr().String()
-}
-
-var ports sync.Map // the UDP sockets that reserve ports until the process ends
-
-// ListenLow listens on a port below the ephemeral range. The kernel never gives such a port to
-// an outgoing connection. So the port stays free for a node after the listener is closed.
-// A UDP socket with the same number keeps other tests away, also those of other packages.
-func ListenLow() (l net.Listener, err error) {
-	for range 1000 {
-		addr := fmt.Sprint("127.0.0.1:", 12_000+rand.IntN(16_000))
-		var lock net.PacketConn
-		if lock, err = net.ListenPacket("udp", addr); err != nil {
-			continue
-		}
-		ports.Store(addr, lock)
-		if l, err = net.Listen("tcp", addr); err == nil {
-			return l, nil
-		}
-	}
-	return nil, fmt.Errorf("no port is free: %w", err)
+	return lowport.FreeAddr(t)
 }
 
 // Sleep sleeps for d. It fails the test if ctx ends first.

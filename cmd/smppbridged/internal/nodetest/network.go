@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"smppbridge/bridge/aliyun/aliyunsim"
+	"smppbridge/cluster/testdata/lowport"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/daemontest"
 	"smppbridge/cmd/internal/nodefiles"
@@ -119,9 +120,12 @@ func DialESME(t *testing.T, addr string) *smpptest.ESME {
 	return smpptest.New(t, conn)
 }
 
-// ListenAnywhere listens on a free port of 127.0.0.1.
+// ListenAnywhere listens on a free port of 127.0.0.1, which stays free if the listener is closed.
 func ListenAnywhere(t *testing.T) net.Listener {
 	t.Helper()
+	if CurrentBubble.Load() == nil {
+		return lowport.Listen(t)
+	}
 	l, err := Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)

@@ -17,6 +17,7 @@ import (
 
 	"smppbridge/bridge/state"
 	"smppbridge/bridge/statetest"
+	"smppbridge/cluster/testdata/lowport"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/alerts"
 	"smppbridge/configs"
@@ -184,11 +185,12 @@ func TestPostKnowsWhetherItMayHaveArrived(t *testing.T) {
 			w.WriteHeader(status)
 		}))
 		defer server.Close()
+		url := server.URL
 		if status == closed {
-			server.Close()
+			url = "http://" + lowport.FreeAddr(t)
 		}
 		file := filepath.Join(t.TempDir(), "robot")
-		if err := os.WriteFile(file, []byte(server.URL+"/robot/send?access_token="+token), 0o600); err != nil {
+		if err := os.WriteFile(file, []byte(url+"/robot/send?access_token="+token), 0o600); err != nil {
 			t.Fatal(err)
 		}
 		if err := post(t.Context(), Options{Config: configs.Notify{URLFile: file}}, "text"); err == nil || errors.As(err, new(uncertainError)) != want {

@@ -17,6 +17,7 @@ import (
 	"testing"
 	"time"
 
+	"smppbridge/cluster/testdata/lowport"
 	"smppbridge/cmd/internal/wording"
 	"smppbridge/configs"
 )
@@ -72,9 +73,9 @@ func strictRobot(w http.ResponseWriter, r *http.Request) {
 
 func TestPost(t *testing.T) {
 	hanWord, englishWords := regexp.MustCompile(`\p{Han}{2}`), regexp.MustCompile(`[a-z]+ [a-z]+ [a-z]+`)
-	server, closed := httptest.NewServer(http.HandlerFunc(strictRobot)), httptest.NewServer(nil)
+	server := httptest.NewServer(http.HandlerFunc(strictRobot))
 	defer server.Close()
-	closed.Close()
+	closed := "http://" + lowport.FreeAddr(t)
 	ding, wecom, feishu := "/robot/send?access_token="+token, "/cgi-bin/webhook/send?key="+token, "/open-apis/bot/v2/hook/"+token
 	for content, want := range map[string]string{
 		server.URL + ding + "\n" + secret:              "",
@@ -85,7 +86,7 @@ func TestPost(t *testing.T) {
 		server.URL + feishu + "\n" + secret + "2":      "19021: the secret",
 		server.URL + wecom + "2":                       "93000: the URL is wrong",
 		server.URL + "/filter" + ding:                  "not from DingTalk",
-		closed.URL + feishu:                            "no answer from Feishu",
+		closed + feishu:                                "no answer from Feishu",
 		server.URL + wecom + "\n" + secret:             "remove the second line",
 		server.URL + "/" + token:                       "not that of a group robot",
 		strings.Repeat(" ", 4096) + server.URL + wecom: "4096",

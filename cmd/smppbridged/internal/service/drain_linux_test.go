@@ -5,12 +5,14 @@ import (
 	"net"
 	"testing"
 	"time"
+
+	"smppbridge/cluster/testdata/lowport"
 )
 
 func TestWatchdogLeavesDrainedPortsClosed(t *testing.T) {
 	ports := NewListeners(Notifier{Log: slog.New(slog.DiscardHandler)}, nil)
 	w := Watchdog{Timeout: time.Minute, Stuck: func() time.Duration { return 0 }, Stopping: func() bool { return false }, Listeners: ports}
-	l, err := ports.Listen("127.0.0.1:0")
+	l, err := ports.Listen(lowport.FreeAddr(t))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -10,6 +10,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"smppbridge/cluster/testdata/lowport"
 )
 
 func must[T any](v T, err error) T {
@@ -20,9 +22,7 @@ func must[T any](v T, err error) T {
 }
 
 func TestPortsAreClosedWhileACommitHangs(t *testing.T) {
-	free := must(net.Listen("tcp", "127.0.0.1:0"))
-	addr := free.Addr().String()
-	free.Close()
+	addr := lowport.FreeAddr(t)
 	// The notifications pass listening sockets to systemd, which keeps them open. To imitate
 	// this, the test leaves the notifications unread until the end. The kernel keeps the
 	// sockets in an unread notification open.

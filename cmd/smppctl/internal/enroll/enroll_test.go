@@ -6,6 +6,8 @@ import (
 	"net"
 	"strings"
 	"testing"
+
+	"smppbridge/cluster/testdata/lowport"
 )
 
 func TestParseToken(t *testing.T) {
@@ -24,10 +26,7 @@ func TestParseToken(t *testing.T) {
 }
 
 func TestOnlyTheTokenOpensTheConnectionAndOnlyOnce(t *testing.T) {
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
+	l := lowport.Listen(t) // Accept closes it.
 	token, addr := NewToken(1), l.Addr().String()
 	refused, accepted := make(chan net.Addr, 1), make(chan *Conn, 1)
 	go func() {

@@ -51,9 +51,7 @@ func startFailover(t *testing.T, inactive bool) *failover {
 	}
 	r := &failover{}
 	for i := range r.endpoints {
-		if r.endpoints[i], err = Listen("tcp", "127.0.0.1:0"); err != nil {
-			t.Fatal(err)
-		}
+		r.endpoints[i] = ListenAnywhere(t)
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan error, 1)
