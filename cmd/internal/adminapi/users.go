@@ -48,6 +48,9 @@ type UserChange struct {
 	// list stays. An empty list is refused.
 	Accounts    []string `json:"accounts,omitzero"`
 	AllAccounts bool     `json:"all_accounts,omitempty"`
+
+	// Base is optional. If it differs from the user's password_version, the request is refused.
+	Base string `json:"base,omitempty"`
 }
 
 // A User is a person or script with access to the admin listener.
@@ -58,6 +61,8 @@ type User struct {
 	Expires time.Time `json:"expires,omitzero"` // expiry time of the newest token
 	// Accounts limits the user to these accounts. It is absent for a user who sees all accounts.
 	Accounts []string `json:"accounts,omitempty"`
+	// PasswordVersion is an opaque value that changes with the password. It is absent for a token.
+	PasswordVersion string `json:"password_version,omitempty"`
 	// Secret is a newly created password or token. Later responses do not include it.
 	Secret string `json:"secret,omitempty"`
 }

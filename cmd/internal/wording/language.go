@@ -15,7 +15,7 @@
 // textfile.Errorf, for [Language.Explain]. A test finds the formats in the sources, and prints each
 // line that these files lack.
 //
-// The help of smppctl's daily commands is translated likewise, by [Language.Help] and help.yaml.
+// All help of smppctl is translated likewise, by [Language.Help] and help.yaml.
 //
 // The patterns of [Language.Detail] and [Language.APIError] recognize finished English text. They
 // serve the stored details of refusals, and the APIs' errors. Use them for nothing else.

@@ -10,7 +10,7 @@ account.will_refuse: ["The next submits of {1} will be refused.", "账号 {1} �
 account.turned_away: ["A login or an HTTP request was refused at {1}", "{1} 有登录或 HTTP 请求被拒"]
 account.turned_away.how: ["If it came from your client, its messages were not accepted. They are not counted as refused submits.", "如果来自您的客户端，相应短信未被受理，也不计入被拒的提交。"]
 account.is_dry: ["This is a dry run, so no SMS is sent", "该账号处于试运行，不会发出短信"]
-account.is_dry.how: ["To send real messages, remove the account's dry_run from the policy.", "如需正式发送，请在策略中删除该账号的 dry_run。"]
+account.is_dry.how: ["To send real messages, turn off “Dry run” in the account's settings.", "如需正式发送，请在账号设置中关闭“试运行”。"]
 account.is_moving: ["A system is moving to this account", "正在向该账号迁移旧系统"]
 account.is_moving.how: ["Its past messages are uploaded. Delete the upload after the cutover.", "历史短信已上传。切换完成后，请删除上传的短信。"]
 account.idle: ["No message was accepted in the last {1} days", "最近 {1} 天没有受理短信"]

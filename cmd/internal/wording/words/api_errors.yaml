@@ -41,4 +41,4 @@ file_error.missing: ["the file or directory does not exist", "文件或目录不
 file_error.denied: ["permission is denied; check the owner and the mode of the file and its directories", "没有访问权限，请检查文件及其所在目录的属主和权限"]
 file_error.directory: ["this is a directory, not a file", "这是目录，不是文件"]
 file_error.not_directory: ["a part of the path is not a directory", "路径中有一段不是目录"]
-plain_http: ["The console uses HTTPS. Open this address instead, and update your bookmark:", "控制台已启用 HTTPS。请改用下面的地址访问，并更新书签："]
+plain_http: ["This port accepts only HTTPS. Use this address instead, and update your bookmark or your application's settings:", "此端口只接受 HTTPS。请改用下面的地址，并更新书签或业务系统中的配置："]

@@ -43,6 +43,15 @@ type user struct {
 	Accounts []string `json:"accounts,omitzero"`
 }
 
+// passwordVersion identifies the current password. It does not allow guessing the password, because
+// it hides the hash's salt.
+func (u user) passwordVersion() string {
+	if u.Password == "" {
+		return ""
+	}
+	return hashToken(u.Password)[:12]
+}
+
 type token struct {
 	Hash     string        `json:"hash"`
 	Name     string        `json:"name"`
@@ -165,6 +174,7 @@ func (t *table) update(name string, change update, now time.Time) error {
 func (t *table) describe(name string) adminapi.User {
 	u := t.Users[name]
 	doc := adminapi.User{Name: name, Role: u.Role.String(), Token: u.Expires != 0, Accounts: u.Accounts}
+	doc.PasswordVersion = u.passwordVersion()
 	if doc.Token {
 		doc.Expires = time.Unix(u.Expires, 0).UTC()
 	}

@@ -81,6 +81,8 @@ func (g *Guard) putUser(r Request, name string, req adminapi.UserChange, isNew b
 			return adminapi.Refuse(http.StatusConflict, "this user already exists")
 		case !exists && !isNew:
 			return errNoUser
+		case req.Base != "" && req.Base != t.Users[name].passwordVersion():
+			return adminapi.Refuse(http.StatusConflict, "this user's password has changed in the meantime, so this request changed nothing")
 		}
 		if err := g.checkAccounts(change.accounts, t.Users[name].Accounts); err != nil {
 			return err

@@ -16,9 +16,9 @@ import (
 // These are the settings that the forms offer. All others need the policy editor or smppctl.
 var (
 	newAccountKeys = []string{"cmpp_version", "sign_name", "rate", "bind.from", "templates"}
-	settingKeys    = []string{"rate", "burst", "daily_quota", "binds", "budget.day", "budget.month",
-		"bind.from", "bind.types", "cmpp_version", "default_alphabet", "ton_1", "sign_name", "templates", "webhook",
-		"learn", "keep_texts", "dedupe"}
+	numberKeys     = []string{"rate", "burst", "daily_quota", "binds", "budget.day", "budget.month"}
+	settingKeys    = slices.Concat(numberKeys, []string{"dry_run", "bind.from", "bind.types", "cmpp_version",
+		"default_alphabet", "ton_1", "sign_name", "templates", "webhook", "learn", "keep_texts", "dedupe"})
 )
 
 // A settingField is the input for one key of an account.
@@ -66,10 +66,11 @@ func (f *accountForm) fill(r *request, keys []string, values, was adminapi.Setti
 		"sign_name":        named("sign_name", append([]string{""}, signatures...)...),
 		"templates":        templates,
 		"keep_texts":       named("keep_texts", "", "true"),
+		"dry_run":          named("dry_run", "", "true"),
 	}
 	for _, key := range keys {
 		field := settingField{Key: key, Value: values[key], Was: was[key], Choices: choices[key], Several: key == "templates" || key == "bind.types"}
-		field.Number = slices.Index(settingKeys, key) < slices.Index(settingKeys, "bind.from")
+		field.Number = slices.Contains(numberKeys, key)
 		field.Invalid = f.Fault.Field == key || strings.HasPrefix(key, f.Fault.Field+".")
 		selected := []string{field.Value}
 		if field.Several {

@@ -58,7 +58,7 @@ func (v *accountView) withoutTrouble(r *request, own trouble, others problemList
 		r.suggest(&answer, "cure.nodes", "/nodes")
 	case a.DryRun:
 		answer = verdict{State: stateWaits, Sentence: r.t("account.is_dry"), Detail: r.t("account.is_dry.how")}
-		r.suggest(&answer, "cure.policy", "/policy/edit")
+		r.suggest(&answer, "cure.settings", accountURL(a.SystemID)+"/settings")
 	case v.Moving:
 		answer = verdict{State: stateWaits, Sentence: r.t("account.is_moving"), Detail: r.t("account.is_moving.how")}
 		r.suggest(&answer, "cure.continue_moving", textsURL(a.SystemID))

@@ -58,6 +58,7 @@ func newUserRow(r *request, u adminapi.User) userRow {
 		User: u, IsSelf: u.Name == r.caller.Name, Expired: u.Token && !u.Expires.After(r.now), Roles: rolesFor(u.Accounts),
 		SetRole: action("role"), Password: action("password"), Remove: action("remove"),
 	}
+	row.Password.Hidden["base"] = u.PasswordVersion
 	row.Remove.Danger = true
 	return row
 }
@@ -139,8 +140,9 @@ func changeUserRole(r *request) error {
 	return changeUser(r, adminapi.UserChange{Role: role}, "users.role.done")
 }
 
+// resetUserPassword sends "base", so a reload of the result cannot replace the password that it has shown.
 func resetUserPassword(r *request) error {
-	return changeUser(r, adminapi.UserChange{Password: true}, "users.password.done")
+	return changeUser(r, adminapi.UserChange{Password: true, Base: r.PostFormValue("base")}, "users.password.done")
 }
 
 func changeUser(r *request, change adminapi.UserChange, doneKey string) error {

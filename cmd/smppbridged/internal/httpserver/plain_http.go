@@ -15,7 +15,8 @@ import (
 	"smppbridge/cmd/internal/wording"
 )
 
-// plainHTTPPage ends with the sentence of package http, which users search for.
+// plainHTTPPage ends with the sentence of package http. Users search for it, and
+// "smppctl send --list" recognizes it together with the status 400.
 var plainHTTPPage = template.Must(template.New("").Parse(`<!DOCTYPE html>
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width, initial-scale=1">
@@ -26,7 +27,7 @@ var plainHTTPPage = template.Must(template.New("").Parse(`<!DOCTYPE html>
 <p lang="en"><small>Client sent an HTTP request to an HTTPS server.</small></p>
 `))
 
-// ExplainPlainHTTP wraps the listener below the console's TLS. A plain HTTP request then gets the
+// ExplainPlainHTTP wraps the listener below an HTTP server's TLS. A plain HTTP request then gets the
 // status 400 with a page that links to the HTTPS address, and its handshake fails as usual. There is
 // no redirect, because a client that sends its password unencrypted must not appear to work.
 func ExplainPlainHTTP(l net.Listener) net.Listener { return explainingListener{l} }

@@ -50,7 +50,7 @@ func TestPlainHTTPIsExplained(t *testing.T) {
 		if response.StatusCode != http.StatusBadRequest || len(rest) > 0 {
 			t.Errorf("%.40q: status %d, followed by %q; want one response with 400", request, response.StatusCode, rest)
 		}
-		isExplained := strings.Contains(page, "控制台已启用 HTTPS") && strings.Contains(page, ">"+link) && strings.Contains(page, released)
+		isExplained := strings.Contains(page, "此端口只接受 HTTPS") && strings.Contains(page, ">"+link) && strings.Contains(page, released)
 		leaks := strings.Contains(page, "private") || strings.Contains(page, "<script")
 		if link == "" && page != released+"\n" || link != "" && !isExplained || leaks {
 			t.Errorf("%.40q gets:\n%s\nwant the link %q", request, page, link)

@@ -62,6 +62,7 @@ func (a *apiListener) start(context.Context) error {
 	if a.certificates != nil {
 		srv.TLSConfig = a.certificates.Config()
 		watchHTTPCertificates(srv, a.certificates, n.Registry, "api")
+		l = httpserver.ExplainPlainHTTP(l)
 	}
 	l = n.watchAccountPort(l, "api.listen", srv.TLSConfig, refusal.OpHTTP)
 	go func() { // This goroutine exits when srv.Shutdown is called.

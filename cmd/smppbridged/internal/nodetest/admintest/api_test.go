@@ -32,6 +32,22 @@ func readyOverTLS(s *System, cert *x509.Certificate) bool {
 	return err == nil && resp.Body.Close() == nil && resp.StatusCode == http.StatusOK
 }
 
+func TestAPIListenerExplainsPlainHTTP(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		files := configs.HTTPTLS{CertFile: filepath.Join(t.TempDir(), "cert"), KeyFile: filepath.Join(t.TempDir(), "key")}
+		WritePair(t, files.CertFile, files.KeyFile)
+		s := StartSystem(t, func(o *node.Options) { o.API = configs.API{Listen: "127.0.0.1:0", TLS: files} })
+		address := s.APIAddr.String() + httpapi.PathSend
+		for method, body := range map[string]string{http.MethodGet: "", http.MethodPost: PlainSMS} {
+			status, page := Request(t, method, "http://"+address, body)
+			Want(t, "status of "+method, status, http.StatusBadRequest)
+			for _, part := range []string{"https://" + address, "只接受 HTTPS", "HTTP request to an HTTPS server"} {
+				Want(t, "the response to "+method+" has "+part, strings.Contains(page, part), true)
+			}
+		}
+	})
+}
+
 func TestAPIListenerReloadsCertificate(t *testing.T) {
 	InFakeTime(t, func(t *testing.T) {
 		files := configs.HTTPTLS{CertFile: filepath.Join(t.TempDir(), "cert"), KeyFile: filepath.Join(t.TempDir(), "key")}

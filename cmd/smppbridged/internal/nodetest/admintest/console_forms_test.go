@@ -113,6 +113,34 @@ func TestConsoleFormsDoNoHarm(t *testing.T) {
 	})
 }
 
+func TestConsoleNamesAClosedPortOnce(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		for _, language := range []string{"en", "zh"} {
+			c := UserAt(t, StartSystem(t).HTTPAddr.String()).With("Accept-Language", language)
+			for protocol, port := range map[string]string{"http": "api", "cmpp": "cmpp"} {
+				for _, account := range []string{protocol + "1", protocol + "2"} { // The policy warns only about the first.
+					page := c.Browse(200, "/accounts/new/form", "account", account, "protocol", protocol)
+					page.Shows("!`")
+					Want(t, language+": commands for "+account, strings.Count(page.HTML, "smppctl config open "+port), 1)
+				}
+			}
+		}
+	})
+}
+
+func TestConsoleBeginsAndEndsADryRun(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		c := UserAt(t, StartSystem(t).HTTPAddr.String())
+		const settings = "/accounts/test/settings"
+		c.Browse(200, settings).Submit(200, "Save", "set.dry_run", "true").Shows("dry_run: true")
+		c.Browse(200, "/accounts/test").Shows("This is a dry run", `href="`+settings+`">Change the settings`)
+		form := c.Browse(200, settings)
+		form.Shows(`value="true" selected>on: send no SMS`)
+		form.Submit(200, "Save", "set.dry_run", "")
+		c.Browse(200, "/accounts/test").Shows("!dry run")
+	})
+}
+
 func TestConsoleSendsATestOnce(t *testing.T) {
 	InFakeTime(t, func(t *testing.T) {
 		s := StartSystem(t)

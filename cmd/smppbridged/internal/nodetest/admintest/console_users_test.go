@@ -52,9 +52,13 @@ func TestConsoleManagesAUser(t *testing.T) {
 		user.Browse(403, "/nodes")
 
 		second := list.Submit(200, "Reset the password").Submatch(shownPassword)
+		list.Submit(409, "Reset the password").Shows("has changed in the meantime", `!class="secret"`) // a reload
+		boss.With("Accept-Language", "zh").Browse(409, "/users/password", "name", name, "base", "old").Shows("已经更换过", "!meantime")
 		user.Browse(303, "/")
 		guest.Browse(403, "/login", "name", name, "password", first).Shows("smppctl user password NAME")
-		user = logInToConsole(guest, name, second)
+		logInToConsole(guest, name, second)
+		third := boss.Browse(200, "/users").Submit(200, "Reset the password").Submatch(shownPassword)
+		user = logInToConsole(guest, name, third)
 
 		list.Submit(200, "Remove the user").Shows("The user is removed")
 		user.Browse(303, "/")
