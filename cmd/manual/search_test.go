@@ -35,6 +35,23 @@ func TestSearch(t *testing.T) {
 	}
 }
 
+// The table must be there whether the search finds nothing, the right section or only wrong ones.
+func TestEverySearchEndsWithTheTasks(t *testing.T) {
+	t.Parallel()
+	for _, language := range []string{"en", "zh"} {
+		rows := strings.Count(tableOfTasks(language).markdown, "\n| ") - 2
+		for _, query := range []string{"", "xyzzy", "同事离职", "password"} {
+			page := get(admin, admin.Root+language+"/search?q="+url.QueryEscape(query)).Body.String()
+			_, hits, _ := strings.Cut(page, `<div id="hits">`)
+			_, table, _ := strings.Cut(hits, "</div>")
+			hasLink := strings.Contains(table, `href="`+admin.Root+language+`/access.md#remove-a-user"`)
+			if got := strings.Count(table, "<tr>") - 1; got != rows || !hasLink {
+				t.Errorf("search for %q in %s: %d rows follow the hits, want %d with their links", query, language, got, rows)
+			}
+		}
+	}
+}
+
 func TestMatchAtTheStartOfAWordRanksHigher(t *testing.T) {
 	t.Parallel()
 	section := func(title, text string) entry {

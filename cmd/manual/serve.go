@@ -84,6 +84,7 @@ type view struct {
 	Untranslated       bool
 	Query              string
 	Hits               []hit
+	Tasks              template.HTML
 }
 
 // A link without a URL is the heading of a group.
@@ -102,6 +103,7 @@ func (s Site) show(w http.ResponseWriter, r *http.Request, l *wording.Language, 
 	case page == "search":
 		v.Title, v.Query = l.Text("manual.search"), shorten(r.URL.Query().Get("q"))
 		v.Hits = search(v.Query, l.Code)
+		v.Tasks = tableOfTasks(l.Code).render(s.Root + l.Code)
 	case sections == nil:
 		v.Title, v.Page, status = l.Text("manual.missing"), "", http.StatusNotFound
 	default:
@@ -116,6 +118,13 @@ func (s Site) show(w http.ResponseWriter, r *http.Request, l *wording.Language, 
 	w.Header().Set("Vary", "Accept-Language, Cookie")
 	w.WriteHeader(status)
 	_ = layout().Execute(w, v) // fails only if the client has disconnected
+}
+
+// tableOfTasks returns the section that follows the results of every search. People often name a
+// situation instead of an operation, and then the search finds nothing, or only wrong sections.
+func tableOfTasks(language string) section {
+	sections := pages()[language+"/daily.md"]
+	return sections[slices.IndexFunc(sections, func(s section) bool { return s.anchor == "tasks" })]
 }
 
 var listedPage = regexp.MustCompile(`(?m)^- \[([^]]+)\]\(([^)#]+)\)`)

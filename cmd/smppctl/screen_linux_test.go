@@ -158,6 +158,66 @@ func TestMistakesGetAPointer(t *testing.T) {
 	}
 }
 
+// Each guess gets exactly the listed commands, so that no wrong one distracts from them.
+func TestGuessesGetTheirCommands(t *testing.T) {
+	t.Parallel()
+	const restart = "sudo smppctl config check /etc/smppbridge/smppbridged.yaml &&; sudo systemctl restart smppbridged"
+	for line, want := range map[string]string{
+		"sync":              "smppctl template pull",
+		"passwd hunter2":    "smppctl account password; smppctl user password",
+		"retry":             "smppctl resend",
+		"remove-user":       "smppctl user remove",
+		"User_Delete":       "smppctl user remove",
+		"list-users":        "smppctl user list",
+		"add-node":          "smppctl cluster add",
+		"test-robot":        "smppctl notify test",
+		"add-robot":         "smppctl notify set",
+		"change-password":   "smppctl account password; smppctl user password",
+		"create-backup":     "smppctl backup",
+		"account-disable":   "smppctl pause account",
+		"disable account":   "smppctl pause account",
+		"user add-admin":    "smppctl user add",
+		"dead-number":       "smppctl dead-numbers",
+		"log-level":         "smppctl loglevel",
+		"dry-run":           "smppctl account set ACCOUNT dry_run=true",
+		"enable-https":      "smppctl config open; smppctl resume",
+		"restore policy":    "smppctl policy rollback",
+		"policy restore":    "smppctl policy rollback",
+		"restore-backup":    "smppctl backup; smppbridged recover",
+		"restart":           restart,
+		"service restart":   restart,
+		"cluster restart":   restart,
+		"close-port":        restart,
+		"notify off":        restart,
+		"stop":              "smppctl pause; sudo systemctl stop smppbridged",
+		"logs":              "smppctl audit; smppctl find; sudo journalctl -u smppbridged",
+		"upgrade":           "",
+		"hunter2-hunter2 -": "the list",
+		"user restart":      "the list",
+		"_":                 "the list",
+	} {
+		for _, lang := range []string{"en", "zh"} {
+			root := newRoot()
+			args := strings.Fields("--lang " + lang + " " + line)
+			var out strings.Builder
+			mistake.Explain(&out, root, args, cli.Execute(root, args, nil))
+			var commands []string
+			for row := range strings.Lines(out.String()) {
+				switch isCommand := strings.HasPrefix(row, "  ") && !strings.Contains(row, "help"); {
+				case strings.HasPrefix(row, "  ") && strings.Count(row, ",") > 2:
+					commands = append(commands, "the list")
+				case isCommand:
+					commands = append(commands, strings.TrimSpace(row))
+				}
+			}
+			hasRawText := strings.Contains(out.String(), "hunter2") || strings.Contains(out.String(), "mistake.")
+			if strings.Join(commands, "; ") != want || hasRawText {
+				t.Errorf("%s (%s): want %q, got:\n%s", line, lang, want, &out)
+			}
+		}
+	}
+}
+
 func TestWrongArgumentCountIsNamed(t *testing.T) {
 	t.Parallel()
 	for line, want := range map[string]string{

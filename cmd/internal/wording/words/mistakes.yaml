@@ -23,6 +23,21 @@ mistake.flags: ["Available flags:", "可用选项："]
 mistake.usage: ["Usage:\n  {1}", "用法：\n  {1}"]
 mistake.see: ["See:\n  {1}", "参见：\n  {1}"]
 
+# The tasks that no command of smppctl does.
+mistake.task.balance: ["The bridge cannot read your balance. Check it in the provider's console.", "网关无法读取云账号的余额，请到服务商的控制台查看。"]
+mistake.task.close: ["To close a port, edit smppbridged.yaml as the manual's node.md describes. Then run:\n  sudo smppctl config check /etc/smppbridge/smppbridged.yaml &&\n    sudo systemctl restart smppbridged", "如需关闭端口，请按手册 node.md 的说明修改 smppbridged.yaml，然后运行：\n  sudo smppctl config check /etc/smppbridge/smppbridged.yaml &&\n    sudo systemctl restart smppbridged"]
+mistake.task.firewall: ["To open a port in firewalld, such as that of SMPP, run:\n  sudo firewall-cmd --permanent --add-port=2775/tcp\n  sudo firewall-cmd --reload", "如需在 firewalld 中放行端口（以 SMPP 为例），请运行：\n  sudo firewall-cmd --permanent --add-port=2775/tcp\n  sudo firewall-cmd --reload"]
+mistake.task.log: ["To read the node's log, run:\n  sudo journalctl -u smppbridged", "如需查看节点的日志，请运行：\n  sudo journalctl -u smppbridged"]
+mistake.task.move: ["To move the node with tar and systemctl, follow \"Move to a new server\" in the manual's node.md. To convert the configuration of Kannel or Jasmin, run:\n  smppctl import", "如需更换服务器，请按手册 node.md 的“更换服务器”一节，用 tar 和 systemctl 迁移。如需转换 Kannel 或 Jasmin 的配置，请运行：\n  smppctl import"]
+mistake.task.notify: ["To turn off the chat group, edit smppbridged.yaml as the manual's node.md describes. Then run:\n  sudo smppctl config check /etc/smppbridge/smppbridged.yaml &&\n    sudo systemctl restart smppbridged", "如需关闭群通知，请按手册 node.md 的说明修改 smppbridged.yaml，然后运行：\n  sudo smppctl config check /etc/smppbridge/smppbridged.yaml &&\n    sudo systemctl restart smppbridged"]
+mistake.task.queue: ["To read delivery reports from a queue, add \"queues\" to the policy as the manual's start.md describes. Then run:\n  smppctl policy apply FILE", "如需从消息队列接收状态报告，请按手册 start.md 的说明在策略中添加 queues，然后运行：\n  smppctl policy apply FILE"]
+mistake.task.restart: ["To check the configuration and restart the node, run:\n  sudo smppctl config check /etc/smppbridge/smppbridged.yaml &&\n    sudo systemctl restart smppbridged", "如需检查配置并重启节点，请运行：\n  sudo smppctl config check /etc/smppbridge/smppbridged.yaml &&\n    sudo systemctl restart smppbridged"]
+mistake.task.restore: ["To restore a backup, follow the manual's recovery.md, which uses:\n  smppbridged recover", "如需从备份恢复，请按手册 recovery.md 的步骤操作，其中用到：\n  smppbridged recover"]
+mistake.task.start: ["To start the node, run:\n  sudo systemctl start smppbridged", "如需启动节点，请运行：\n  sudo systemctl start smppbridged"]
+mistake.task.stop: ["To stop the node, run:\n  sudo systemctl stop smppbridged", "如需停止节点，请运行：\n  sudo systemctl stop smppbridged"]
+mistake.task.uninstall: ["To uninstall, remove the package smppbridge with apt-get or rpm. The data and the configuration stay.", "如需卸载，请用 apt-get 或 rpm 删除软件包 smppbridge。数据和配置会保留。"]
+mistake.task.upgrade: ["To change the release, first read the manual's upgrade.md. Then install the package with apt-get or rpm.", "如需升级或降级，请先阅读手册的 upgrade.md，再用 apt-get 或 rpm 安装软件包。"]
+
 # The refusal of a mistyped argument, on a terminal.
 mistake.account: ["no such account. See:\n  smppctl accounts", "没有该账号。参见：\n  smppctl accounts"]
 mistake.not_paused: ["{1} {2} is not paused. See:\n  smppctl pauses", "{1} {2} 未暂停。参见：\n  smppctl pauses"]

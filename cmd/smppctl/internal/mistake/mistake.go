@@ -139,9 +139,12 @@ func newExplanation(out io.Writer, root *cobra.Command, args []string) explanati
 
 func (e explanation) unknownCommand() {
 	e.say("command")
-	if similar := similarCommands(e.cmd, e.args); len(similar) > 0 {
-		e.suggest(similar)
-	} else {
+	similar, tasks := newGuess(e.cmd, e.args).meanings()
+	e.suggest(similar)
+	for _, task := range tasks {
+		e.say("task." + task)
+	}
+	if len(similar)+len(tasks) == 0 {
 		e.list("commands", subcommandNames(e.cmd))
 	}
 	if e.cmd.CommandPath() == "smppctl key" {

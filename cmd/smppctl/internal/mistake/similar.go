@@ -1,6 +1,7 @@
 package mistake
 
 import (
+	"maps"
 	"slices"
 	"strings"
 
@@ -10,6 +11,8 @@ import (
 
 // commandSynonyms lists the words that people try instead of a command's name.
 var commandSynonyms = map[string]string{
+	"accesskey": "ak credentials",
+	"account":   "client",
 	"add":       "create new register block",
 	"apply":     "import load reload set edit update",
 	"audit":     "log logs history",
@@ -29,6 +32,7 @@ var commandSynonyms = map[string]string{
 	"lint":      "check validate verify",
 	"list":      "ls show get view info export status",
 	"new":       "add create generate rotate",
+	"notify":    "robot bot chat alert alerts",
 	"off":       "delete del remove rm revoke disable",
 	"open":      "enable listen expose",
 	"optout":    "unsubscribe",
@@ -41,23 +45,47 @@ var commandSynonyms = map[string]string{
 	"resend":    "retry",
 	"resume":    "start unpause enable continue",
 	"rollback":  "undo revert restore",
-	"send":      "test sms",
+	"send":      "test sms bulk",
 	"set":       "edit update change modify",
 	"show":      "get view export dump cat",
-	"status":    "info health show list ls members",
+	"status":    "info health show list ls members queue",
+	"user":      "admin",
 }
 
-// elsewhere lists the guesses for a command that is outside the guessed group.
-var elsewhere = map[string][]string{
-	"pause account":   {"account pause", "account disable", "account stop"},
-	"resume account":  {"account resume", "account enable", "account start"},
-	"pause template":  {"template pause", "template disable"},
-	"resume template": {"template resume", "template enable"},
-	"template list":   {"signature list", "signature ls", "signature show"},
+// elsewhere lists the guesses for a command that is outside the guessed group. A guess has one word,
+// or two in either order, separated by a hyphen.
+var elsewhere = map[string]string{
+	"pause account":   "account-pause account-disable account-stop",
+	"resume account":  "account-resume account-enable account-start",
+	"pause template":  "template-pause template-disable",
+	"resume template": "template-resume template-enable",
+	"template list":   "signature-list signature-ls signature-show",
+	"user remove":     "user-disable",
 
-	"accesskey replace": {"key replace", "key update", "key change", "key set", "accesskey set", "accesskey new", "smppctl ak", "smppctl credentials"},
-	"config open":       {"config set", "config edit", "smppctl api", "smppctl console", "smppctl port"},
-	"notify set":        {"notify add", "notify connect", "smppctl robot", "smppctl bot"},
+	"accesskey replace": "key-replace key-update key-change key-set accesskey-set accesskey-new ak credentials",
+	"account set":       "quota rate limit budget whitelist allowlist",
+	"config open":       "config-set config-edit api console port https tls ssl",
+	"notify set":        "notify-add notify-connect robot bot chat dingtalk wecom feishu daily",
+
+	"account set ACCOUNT dry_run=true": "dry-run dryrun",
+}
+
+// otherTasks lists the guesses for the tasks that no command of smppctl does, as in elsewhere. The
+// advice is in words/mistakes.yaml.
+var otherTasks = map[string]string{
+	"balance":   "balance",
+	"close":     "close config-close port-close port-disable api-disable cmpp-disable",
+	"firewall":  "firewall",
+	"log":       "log logs",
+	"move":      "move migrate",
+	"notify":    "notify-off notify-disable notify-remove notify-delete notify-stop notify-unset robot-remove robot-off",
+	"queue":     "queue queues",
+	"restart":   "restart reboot reload cluster-restart config-reload",
+	"restore":   "restore recover recovery cluster-restore cluster-recover",
+	"start":     "start run serve",
+	"stop":      "stop shutdown cluster-stop",
+	"uninstall": "uninstall",
+	"upgrade":   "upgrade update downgrade cluster-upgrade",
 }
 
 // flagSynonyms lists the words that people try instead of a flag's name.
@@ -78,29 +106,106 @@ var flagSynonyms = map[string]string{
 	"yes":      "force f confirm",
 }
 
-// similarCommands returns the commands that args may mean. The first of args is no subcommand of parent.
-func similarCommands(parent *cobra.Command, args []string) (paths []string) {
-	for path, guesses := range elsewhere {
-		if slices.Contains(guesses, parent.Name()+" "+args[0]) {
-			return []string{"smppctl " + path}
+// A guess is what a person has typed in place of a subcommand of parent.
+type guess struct {
+	parent        *cobra.Command
+	first, second string // second is empty if only one word was typed
+}
+
+// newGuess reads "remove-user" as two words, unless it resembles a command such as "dead-numbers".
+// The first of args is no subcommand of parent.
+func newGuess(parent *cobra.Command, args []string) guess {
+	words := args
+	resemblesCommand := len(similarNames(args[0], subcommandNames(parent), nil)) > 0
+	if !resemblesCommand {
+		isJoiner := func(r rune) bool { return r == '-' || r == '_' }
+		words = slices.Concat(strings.FieldsFunc(args[0], isJoiner), args[1:])
+	}
+	words = slices.Concat(words, []string{"", ""})
+	return guess{parent, strings.ToLower(words[0]), strings.ToLower(words[1])}
+}
+
+// meanings returns the commands and the keys of otherTasks that the guess may mean. Two words that
+// fit together decide. Otherwise each word counts alone.
+func (g guess) meanings() (paths, tasks []string) {
+	verb, noun := g.first, g.second
+	if g.parent.HasParent() {
+		noun = g.parent.Name()
+	}
+	paths, tasks = listed(verb+"-"+noun, noun+"-"+verb)
+	if len(paths)+len(tasks) > 0 {
+		return paths, tasks
+	}
+	if paths = slices.Concat(g.inGroup(g.first, g.second), g.inGroup(g.second, g.first)); len(paths) > 0 {
+		return paths, nil
+	}
+	if !g.parent.HasParent() {
+		paths, tasks = listed(g.first, g.second)
+	}
+	paths = append(paths, g.byName()...)
+	if len(paths)+len(tasks) == 0 {
+		paths = g.nested(func(name string) bool { return isSynonym(g.first, commandSynonyms[name]) })
+	}
+	return withoutRepeats(paths), tasks
+}
+
+// listed returns the entries of elsewhere and otherTasks that have one of the guesses.
+func listed(guesses ...string) (paths, tasks []string) {
+	keysIn := func(table map[string]string) []string {
+		isOther := func(key string) bool {
+			return !slices.ContainsFunc(guesses, func(typed string) bool { return isSynonym(typed, table[key]) })
+		}
+		return slices.DeleteFunc(slices.Sorted(maps.Keys(table)), isOther)
+	}
+	return withPrefix("smppctl ", keysIn(elsewhere)), keysIn(otherTasks)
+}
+
+// inGroup finds "user remove" for the noun "users" and the verb "delete".
+func (g guess) inGroup(noun, verb string) (paths []string) {
+	if noun == "" {
+		return nil
+	}
+	for _, group := range g.parent.Commands() {
+		isGroup := isNear(noun, group.Name()) || isSynonym(noun, commandSynonyms[group.Name()])
+		if isGroup && !group.Hidden {
+			paths = append(paths, withPrefix(group.CommandPath()+" ", exactNames(verb, subcommandNames(group), commandSynonyms))...)
 		}
 	}
-	paths = withPrefix(parent.CommandPath()+" ", similarNames(args[0], subcommandNames(parent), commandSynonyms))
-	for _, group := range parent.Commands() { // The group may be missing, or come second as in "add account".
+	return paths
+}
+
+// byName returns the commands that resemble the first word, and those whose group may be missing.
+// The second word can be a value, so it must be the exact name of a command that is no group.
+func (g guess) byName() []string {
+	names := similarNames(g.first, subcommandNames(g.parent), commandSynonyms)
+	for _, cmd := range g.parent.Commands() {
+		if cmd.Name() == g.second && !cmd.HasSubCommands() && !cmd.Hidden {
+			names = append(names, cmd.Name())
+		}
+	}
+	nested := g.nested(func(name string) bool { return name == g.first || name == g.second })
+	return append(withPrefix(g.parent.CommandPath()+" ", names), nested...)
+}
+
+// nested returns the matching subcommands of the parent's groups.
+func (g guess) nested(matches func(name string) bool) (paths []string) {
+	for _, group := range g.parent.Commands() {
 		for _, name := range subcommandNames(group) {
-			if name != args[0] && !isSynonym(args[0], commandSynonyms[name]) {
-				continue
-			}
-			path := group.CommandPath() + " " + name
-			if len(args) > 1 && isNear(args[1], group.Name()) {
-				return []string{path}
-			}
-			if name == args[0] {
-				paths = append(paths, path)
+			if matches(name) {
+				paths = append(paths, group.CommandPath()+" "+name)
 			}
 		}
 	}
 	return paths
+}
+
+func withoutRepeats(lines []string) (unique []string) {
+	for _, line := range lines {
+		if !slices.Contains(unique, line) {
+			unique = append(unique, line)
+		}
+	}
+	return unique
 }
 
 // similarGroups finds "account add" for "accounts add", where cmd is a valid command too.
@@ -110,7 +215,8 @@ func similarGroups(cmd *cobra.Command, args []string) (paths []string) {
 	}
 	for _, group := range cmd.Root().Commands() {
 		if group.HasSubCommands() && isNear(cmd.Name(), group.Name()) {
-			paths = append(paths, similarCommands(group, args)...)
+			similar, _ := newGuess(group, args).meanings()
+			paths = append(paths, similar...)
 		}
 	}
 	return paths
@@ -119,19 +225,20 @@ func similarGroups(cmd *cobra.Command, args []string) (paths []string) {
 // similarNames returns the names that typed is a synonym of, or else those with a similar spelling.
 func similarNames(typed string, names []string, synonyms map[string]string) []string {
 	typed = strings.ToLower(typed)
-	var same, near []string
-	for _, name := range names {
-		switch {
-		case typed == name, isSynonym(typed, synonyms[name]):
-			same = append(same, name)
-		case isNear(typed, name):
-			near = append(near, name)
-		}
-	}
-	if len(same) > 0 {
+	if same := exactNames(typed, names, synonyms); len(same) > 0 {
 		return same
 	}
-	return near
+	return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !isNear(typed, name) })
+}
+
+// exactNames returns the names that typed is equal to, or a synonym of.
+func exactNames(typed string, names []string, synonyms map[string]string) (same []string) {
+	for _, name := range names {
+		if typed == name || isSynonym(typed, synonyms[name]) {
+			same = append(same, name)
+		}
+	}
+	return same
 }
 
 func isSynonym(typed, synonyms string) bool { return slices.Contains(strings.Fields(synonyms), typed) }
