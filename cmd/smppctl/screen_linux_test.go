@@ -188,6 +188,8 @@ func TestGuessesGetTheirCommands(t *testing.T) {
 		"service restart":   restart,
 		"cluster restart":   restart,
 		"close-port":        restart,
+		"change-ip":         restart,
+		"rotate-key":        "smppctl accesskey replace; smppctl key new",
 		"notify off":        restart,
 		"stop":              "smppctl pause; sudo systemctl stop smppbridged",
 		"logs":              "smppctl audit; smppctl find; sudo journalctl -u smppbridged",

@@ -24,6 +24,7 @@ mistake.usage: ["Usage:\n  {1}", "用法：\n  {1}"]
 mistake.see: ["See:\n  {1}", "参见：\n  {1}"]
 
 # The tasks that no command of smppctl does.
+mistake.task.address: ["If the server's address has changed, correct it in smppbridged.yaml. In a cluster, first read the manual's cluster.md. Then run:\n  sudo smppctl config check /etc/smppbridge/smppbridged.yaml &&\n    sudo systemctl restart smppbridged", "服务器的地址变了，请在 smppbridged.yaml 中改正；集群请先阅读手册的 cluster.md。然后运行：\n  sudo smppctl config check /etc/smppbridge/smppbridged.yaml &&\n    sudo systemctl restart smppbridged"]
 mistake.task.balance: ["The bridge cannot read your balance. Check it in the provider's console.", "网关无法读取云账号的余额，请到服务商的控制台查看。"]
 mistake.task.close: ["To close a port, edit smppbridged.yaml as the manual's node.md describes. Then run:\n  sudo smppctl config check /etc/smppbridge/smppbridged.yaml &&\n    sudo systemctl restart smppbridged", "如需关闭端口，请按手册 node.md 的说明修改 smppbridged.yaml，然后运行：\n  sudo smppctl config check /etc/smppbridge/smppbridged.yaml &&\n    sudo systemctl restart smppbridged"]
 mistake.task.firewall: ["To open a port in firewalld, such as that of SMPP, run:\n  sudo firewall-cmd --permanent --add-port=2775/tcp\n  sudo firewall-cmd --reload", "如需在 firewalld 中放行端口（以 SMPP 为例），请运行：\n  sudo firewall-cmd --permanent --add-port=2775/tcp\n  sudo firewall-cmd --reload"]

@@ -11,17 +11,18 @@ import (
 
 // commandSynonyms lists the words that people try instead of a command's name.
 var commandSynonyms = map[string]string{
-	"accesskey": "ak credentials",
+	"accesskey": "ak key credentials",
 	"account":   "client",
 	"add":       "create new register block",
 	"apply":     "import load reload set edit update",
 	"audit":     "log logs history",
-	"bill":      "cost costs invoice billing report",
+	"bill":      "cost costs invoice billing report monthly",
 	"binds":     "sessions connections clients",
 	"blocklist": "block unblock blacklist denylist",
+	"certs":     "cert certificate certificates",
 	"check":     "test validate verify lint",
 	"cluster":   "node nodes members",
-	"count":     "stats statistics report",
+	"count":     "stats statistics report weekly monthly",
 	"discard":   "delete del remove rm",
 	"doctor":    "check diagnose test",
 	"explain":   "test match check try",
@@ -55,16 +56,19 @@ var commandSynonyms = map[string]string{
 // elsewhere lists the guesses for a command that is outside the guessed group. A guess has one word,
 // or two in either order, separated by a hyphen.
 var elsewhere = map[string]string{
-	"pause account":   "account-pause account-disable account-stop",
-	"resume account":  "account-resume account-enable account-start",
-	"pause template":  "template-pause template-disable",
-	"resume template": "template-resume template-enable",
-	"template list":   "signature-list signature-ls signature-show",
-	"user remove":     "user-disable",
+	"pause account":     "account-pause account-disable account-stop",
+	"resume account":    "account-resume account-enable account-start",
+	"pause template":    "template-pause template-disable",
+	"resume template":   "template-resume template-enable",
+	"template list":     "signature-list signature-ls signature-show",
+	"user add":          "useradd adduser",
+	"policy apply":      "reload config-reload",
+	"signature replace": "rename",
+	"user remove":       "user-disable",
 
 	"accesskey replace": "key-replace key-update key-change key-set accesskey-set accesskey-new ak credentials",
-	"account set":       "quota rate limit budget whitelist allowlist",
-	"config open":       "config-set config-edit api console port https tls ssl",
+	"account set":       "quota rate limit budget whitelist allowlist webhook",
+	"config open":       "config-set config-edit api cmpp console port http https tls ssl",
 	"notify set":        "notify-add notify-connect robot bot chat dingtalk wecom feishu daily",
 
 	"account set ACCOUNT dry_run=true": "dry-run dryrun",
@@ -73,6 +77,7 @@ var elsewhere = map[string]string{
 // otherTasks lists the guesses for the tasks that no command of smppctl does, as in elsewhere. The
 // advice is in words/mistakes.yaml.
 var otherTasks = map[string]string{
+	"address":   "ip address",
 	"balance":   "balance",
 	"close":     "close config-close port-close port-disable api-disable cmpp-disable",
 	"firewall":  "firewall",
