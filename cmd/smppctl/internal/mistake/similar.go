@@ -86,7 +86,7 @@ var otherTasks = map[string]string{
 	"notify":    "notify-off notify-disable notify-remove notify-delete notify-stop notify-unset robot-remove robot-off",
 	"queue":     "queue queues",
 	"restart":   "restart reboot reload cluster-restart config-reload",
-	"restore":   "restore recover recovery cluster-restore cluster-recover",
+	"restore":   "restore recover recovery backup-restore cluster-restore cluster-recover",
 	"start":     "start run serve",
 	"stop":      "stop shutdown cluster-stop",
 	"uninstall": "uninstall",
@@ -147,7 +147,11 @@ func (g guess) meanings() (paths, tasks []string) {
 	if !g.parent.HasParent() {
 		paths, tasks = listed(g.first, g.second)
 	}
+	isListed := len(paths)+len(tasks) > 0
 	paths = append(paths, g.byName()...)
+	if !isListed { // The group may be missing.
+		paths = append(paths, g.nested(func(name string) bool { return name == g.first || name == g.second })...)
+	}
 	if len(paths)+len(tasks) == 0 {
 		paths = g.nested(func(name string) bool { return isSynonym(g.first, commandSynonyms[name]) })
 	}
@@ -179,8 +183,8 @@ func (g guess) inGroup(noun, verb string) (paths []string) {
 	return paths
 }
 
-// byName returns the commands that resemble the first word, and those whose group may be missing.
-// The second word can be a value, so it must be the exact name of a command that is no group.
+// byName returns the commands that resemble the first word. The second word can be a value, so it
+// must be the exact name of a command that is no group.
 func (g guess) byName() []string {
 	names := similarNames(g.first, subcommandNames(g.parent), commandSynonyms)
 	for _, cmd := range g.parent.Commands() {
@@ -188,8 +192,7 @@ func (g guess) byName() []string {
 			names = append(names, cmd.Name())
 		}
 	}
-	nested := g.nested(func(name string) bool { return name == g.first || name == g.second })
-	return append(withPrefix(g.parent.CommandPath()+" ", names), nested...)
+	return withPrefix(g.parent.CommandPath()+" ", names)
 }
 
 // nested returns the matching subcommands of the parent's groups.
