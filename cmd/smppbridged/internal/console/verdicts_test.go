@@ -270,7 +270,7 @@ func TestVerdicts(t *testing.T) {
 		{"an old refused login", "/accounts/a", site{account: fault("bind", 2*time.Hour)}, []string{"verdict ok"}},
 		{"an ignored field", "/accounts/a", site{account: fault("ignored", time.Minute)}, []string{"verdict ok"}},
 		{"the cure is this page", "/accounts/a", site{problems: problemsNamed("Pumping")}, []string{"SMS pumping", "!btn"}},
-		{"a dry run", "/accounts/a", site{account: `,"dry_run":true`}, []string{"no SMS is sent", "/policy/edit"}},
+		{"a dry run", "/accounts/a", site{account: `,"dry_run":true`}, []string{"no SMS is sent", "/accounts/a/settings"}},
 		{"an upload", "/accounts/a", site{answers: answer("/v1/uploads", `{"accounts":["a"]}`)}, []string{"is moving", "/accounts/a/texts"}},
 		{"no message", "/accounts/a", site{answers: answer("/v1/messages/count", "{}")}, []string{"in the last 7 days", "Moving a system"}},
 		{"no message but a session", "/accounts/a", site{account: `,"bound":1`, answers: answer("/v1/messages/count", "{}")}, []string{"verdict ok"}},
