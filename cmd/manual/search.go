@@ -23,6 +23,9 @@ const (
 // symptoms is a table of links in the users' words. Each of its words counts as a title.
 const symptoms = "support.md#symptoms"
 
+// The location of the table of everyday tasks.
+const tasksPage, tasksAnchor = "daily.md", "tasks"
+
 // An entry is a section, prepared for the search.
 type entry struct {
 	language, target string // the target is "page#anchor"
@@ -94,6 +97,10 @@ func search(query, language string) (hits []hit) {
 	groups := pageGroups(words)
 	groupOf := func(h hit) int { return groups[path.Base(h.Page)] }
 	slices.SortStableFunc(hits, func(a, b hit) int { return cmp.Compare(groupOf(a), groupOf(b)) })
+	// The table of tasks follows the results anyway, so it leaves the first place to a section.
+	if len(hits) > 1 && path.Base(hits[0].Page) == tasksPage && hits[0].Anchor == tasksAnchor {
+		hits[0], hits[1] = hits[1], hits[0]
+	}
 	return hits[:min(len(hits), maxHits)]
 }
 

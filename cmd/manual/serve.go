@@ -123,8 +123,8 @@ func (s Site) show(w http.ResponseWriter, r *http.Request, l *wording.Language, 
 // tableOfTasks returns the section that follows the results of every search. People often name a
 // situation instead of an operation, and then the search finds nothing, or only wrong sections.
 func tableOfTasks(language string) section {
-	sections := pages()[language+"/daily.md"]
-	return sections[slices.IndexFunc(sections, func(s section) bool { return s.anchor == "tasks" })]
+	sections := pages()[language+"/"+tasksPage]
+	return sections[slices.IndexFunc(sections, func(s section) bool { return s.anchor == tasksAnchor })]
 }
 
 var listedPage = regexp.MustCompile(`(?m)^- \[([^]]+)\]\(([^)#]+)\)`)
