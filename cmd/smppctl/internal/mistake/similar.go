@@ -33,7 +33,7 @@ var commandSynonyms = map[string]string{
 	"lint":      "check validate verify",
 	"list":      "ls show get view info export status",
 	"new":       "add create generate rotate",
-	"notify":    "robot bot chat alert alerts",
+	"notify":    "robot bot chat alert alerts dingtalk wecom feishu",
 	"off":       "delete del remove rm revoke disable",
 	"open":      "enable listen expose",
 	"optout":    "unsubscribe",
@@ -63,13 +63,19 @@ var elsewhere = map[string]string{
 	"template list":     "signature-list signature-ls signature-show",
 	"user add":          "useradd adduser",
 	"policy apply":      "reload config-reload",
-	"signature replace": "rename",
+	"signature replace": "signature-rename company-rename",
+	"pause all":         "stop-all stop-sending",
+	"resume all":        "start-all start-sending",
+	"cancel":            "queue-clear queue-purge queue-flush",
+	"account password":  "password-update",
+	"user password":     "password-update",
+	"notify test":       "webhook-test",
 	"user remove":       "user-disable",
 
 	"accesskey replace": "key-replace key-update key-change key-set accesskey-set accesskey-new ak credentials",
-	"account set":       "quota rate limit budget whitelist allowlist webhook",
+	"account set":       "quota rate limit budget whitelist allowlist webhook ip address",
 	"config open":       "config-set config-edit api cmpp console port http https tls ssl",
-	"notify set":        "notify-add notify-connect robot bot chat dingtalk wecom feishu daily",
+	"notify set":        "notify-add notify-connect robot bot chat dingtalk wecom feishu daily webhook",
 
 	"account set ACCOUNT dry_run=true": "dry-run dryrun",
 }
@@ -79,7 +85,7 @@ var elsewhere = map[string]string{
 var otherTasks = map[string]string{
 	"address":   "ip address",
 	"balance":   "balance",
-	"close":     "close config-close port-close port-disable api-disable cmpp-disable",
+	"close":     "close config-close port-close port-disable api-close api-disable cmpp-close cmpp-disable console-close",
 	"firewall":  "firewall",
 	"log":       "log logs",
 	"move":      "move migrate",
@@ -90,7 +96,7 @@ var otherTasks = map[string]string{
 	"start":     "start run serve",
 	"stop":      "stop shutdown cluster-stop",
 	"uninstall": "uninstall",
-	"upgrade":   "upgrade update downgrade cluster-upgrade",
+	"upgrade":   "upgrade update downgrade cluster-upgrade version-upgrade version-update",
 }
 
 // flagSynonyms lists the words that people try instead of a flag's name.
@@ -146,6 +152,10 @@ func (g guess) meanings() (paths, tasks []string) {
 	}
 	if !g.parent.HasParent() {
 		paths, tasks = listed(g.first, g.second)
+	}
+	secondIsCommand := slices.Contains(subcommandNames(g.parent), g.second)
+	if secondIsCommand { // "close account" is not about the node's ports.
+		tasks = nil
 	}
 	isListed := len(paths)+len(tasks) > 0
 	paths = append(paths, g.byName()...)
