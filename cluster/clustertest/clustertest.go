@@ -19,16 +19,13 @@ import (
 	"smppbridge/cluster"
 	"smppbridge/cluster/internal/testlog"
 	"smppbridge/cluster/testdata/faketime"
+	"smppbridge/cluster/testdata/lowport"
 	"smppbridge/store"
 )
 
 // waitTimeout is the timeout of every wait. It is long enough for a busy machine where each disk
 // sync takes half a second.
 const waitTimeout = time.Minute
-
-// host is the address on which the nodes listen. Other tests do not use this address, so they
-// cannot take a stopped node's port.
-const host = "127.0.0.2"
 
 // A Cluster is a set of nodes under test.
 type Cluster struct {
@@ -90,26 +87,12 @@ func (c *Cluster) settle() int {
 	return i
 }
 
-// usedAddrs is the set of all node addresses in this process.
-var usedAddrs sync.Map
-
-// listenAtNewPort listens on a port that no other node has used. A free port may belong to a
-// stopped node in a parallel test. That node will need the port when it restarts.
-func listenAtNewPort() (l net.Listener, err error) {
+// listenAtNewPort listens on a port that stays free while its node is stopped.
+func listenAtNewPort() (net.Listener, error) {
 	if faketime.Active() {
-		return faketime.Listen(host + ":0") // That network hands its ports out in turn.
+		return faketime.Listen("127.0.0.2:0") // That network hands its ports out in turn.
 	}
-	for try := 0; ; try++ {
-		if l, err = net.Listen("tcp", host+":0"); err != nil {
-			return nil, err
-		}
-		// Accept a used port after 100 attempts, because a long run with -count uses up all
-		// ports.
-		if _, used := usedAddrs.LoadOrStore(l.Addr().String(), nil); !used || try == 100 {
-			return l, nil
-		}
-		_ = l.Close()
-	}
+	return lowport.TryListen()
 }
 
 // Add starts a new node and returns its index. The node is not a member until the test calls
