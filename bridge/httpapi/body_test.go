@@ -69,6 +69,10 @@ func TestPlusInForm(t *testing.T) {
 		"%20%2B85291234567,%20+85361234567": "[+85291234567 +85361234567]",
 		"13800138000,+１３９００１３９０００":          "[13800138000 １３９００１３９０００]",
 		"%E2%80%AD+13105550100":             "[+13105550100]",
+		"%C2%A0+13800138000":                "[13800138000]",
+		"（+1）3105550100":                    "[+（ 1）3105550100]",
+		"(+1)3105550100":                    "[+( 1)3105550100]",
+		"+%C2%A0%2B8613900139000":           "[+8613900139000]",
 		"13800138000,+(%2B86)13900139000":   "[13800138000 (+86)13900139000]",
 		"13800138000,+%E2%80%AD%2B86139":    "[13800138000 +86139]",
 		"13800138000.0,+13900139000.0":      "[13800138000.0 13900139000.0]",
@@ -84,6 +88,14 @@ func TestBlankBeforeFullWidthDigitInGBK(t *testing.T) {
 	q, err := decodeRequest([]byte(body), "application/x-www-form-urlencoded; charset=GBK")
 	if want := "[13800138000 １3900139000]"; err != nil || fmt.Sprint(q.phones) != want {
 		t.Errorf("phones = %v, error = %v; want %s", q.phones, err, want)
+	}
+}
+
+func TestDirectionMarkBeforePlusInGB18030(t *testing.T) {
+	body := "content=x&phone=%81%36%A5%30+13105550100"
+	q, err := decodeRequest([]byte(body), "application/x-www-form-urlencoded; charset=GB18030")
+	if want := "[+\u200e 13105550100]"; err != nil || fmt.Sprint(q.phones) != want {
+		t.Errorf("phones = %q, error = %v; want %q", q.phones, err, want)
 	}
 }
 

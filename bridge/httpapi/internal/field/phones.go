@@ -42,14 +42,15 @@ func (v Value) RestorePlus(limit int, decode func(string) string) string {
 	if v.Format != URLEncoded {
 		return v.Text
 	}
+	clean := func(phone string) string { return pasted.Clean(trimLeadingBlanks(decode(phone))) }
 	phones := strings.SplitN(v.urlencoded, ",", limit+1)
 	for i, raw := range phones {
 		phone, _ := unescape(raw, ' ')
 		number := trimLeadingBlanks(phone)
 		phones[i] = number
 		withPluses, _ := unescape(raw, '+')
-		hasPlus := strings.HasPrefix(trimLeadingBlanks(withPluses), "+")
-		cleaned := pasted.Clean(decode(number))
+		hasPlus := strings.HasPrefix(clean(withPluses), "+")
+		cleaned := strings.TrimLeft(clean(number), " ")
 		if !hasPlus || cleaned == "" || cleaned[0] == '+' {
 			continue
 		}
@@ -90,6 +91,9 @@ func (v Value) SplitPhones(list, separators string) iter.Seq[string] {
 		separators += string(rawPlus)
 	}
 	visible := strings.Join(strings.FieldsFunc(list, isInvisible), "")
+	for _, bracket := range []string{"(", "（"} { // No caller writes a blank there.
+		visible = strings.ReplaceAll(visible, bracket+string(rawPlus), "(+")
+	}
 	numbers := splitWithGaps(visible, separators)
 	return func(yield func(string) bool) {
 		p := newPlusRule(v.urlencoded, numbers)
