@@ -64,7 +64,7 @@ var elsewhere = map[string]string{
 	"user add":          "useradd adduser",
 	"policy apply":      "reload config-reload",
 	"signature replace": "signature-rename company-rename",
-	"pause all":         "stop-all stop-sending",
+	"pause all":         "stop-all stop-sending stop-sms",
 	"resume all":        "start-all start-sending",
 	"cancel":            "queue-clear queue-purge queue-flush",
 	"account password":  "password-update",
@@ -89,7 +89,7 @@ var otherTasks = map[string]string{
 	"firewall":  "firewall",
 	"log":       "log logs",
 	"move":      "move migrate",
-	"notify":    "notify-off notify-disable notify-remove notify-delete notify-stop notify-unset robot-remove robot-off",
+	"notify":    "notify-off notify-disable notify-remove notify-delete notify-stop notify-unset robot-remove robot-off robot-stop",
 	"queue":     "queue queues",
 	"restart":   "restart reboot reload cluster-restart config-reload",
 	"restore":   "restore recover recovery backup-restore cluster-restore cluster-recover",
@@ -153,8 +153,8 @@ func (g guess) meanings() (paths, tasks []string) {
 	if !g.parent.HasParent() {
 		paths, tasks = listed(g.first, g.second)
 	}
-	secondIsCommand := slices.Contains(subcommandNames(g.parent), g.second)
-	if secondIsCommand { // "close account" is not about the node's ports.
+	named := exactNames(g.second, subcommandNames(g.parent), commandSynonyms)
+	if len(named) > 0 && !slices.Contains(named, "cluster") { // "close account" is not about the node's ports.
 		tasks = nil
 	}
 	isListed := len(paths)+len(tasks) > 0
