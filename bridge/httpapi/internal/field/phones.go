@@ -2,6 +2,7 @@ package field
 
 import (
 	"iter"
+	"regexp"
 	"strings"
 
 	"smppbridge/bridge/internal/nanp"
@@ -15,6 +16,9 @@ import (
 
 // rawPlus stands for an unescaped "+". It is white space, and no part of a character in GBK or Big5.
 const rawPlus = '\v'
+
+// bracketedCode matches a country code such as "(+1)" with an unescaped "+", which is no blank there.
+var bracketedCode = regexp.MustCompile(`[(（]\v(\d{1,3})[)）]`)
 
 // MaxPhones limits how many numbers of a list are read. A list that is too long to send counts as a
 // refusal for each of them. The largest body holds fewer mainland numbers.
@@ -91,9 +95,7 @@ func (v Value) SplitPhones(list, separators string) iter.Seq[string] {
 		separators += string(rawPlus)
 	}
 	visible := strings.Join(strings.FieldsFunc(list, isInvisible), "")
-	for _, bracket := range []string{"(", "（"} { // No caller writes a blank there.
-		visible = strings.ReplaceAll(visible, bracket+string(rawPlus), "(+")
-	}
+	visible = bracketedCode.ReplaceAllString(visible, "(+$1)")
 	numbers := splitWithGaps(visible, separators)
 	return func(yield func(string) bool) {
 		p := newPlusRule(v.urlencoded, numbers)
