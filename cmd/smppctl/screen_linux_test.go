@@ -197,6 +197,7 @@ func TestGuessesGetTheirCommands(t *testing.T) {
 		"stop sms":          "smppctl pause all",
 		"stop robot":        restart,
 		"close accounts":    "smppctl accounts",
+		"log show":          "smppctl audit; smppctl find; sudo journalctl -u smppbridged",
 		"stop-sending":      "smppctl pause all",
 		"clear queue":       "smppctl cancel",
 		"close api":         restart,

@@ -99,6 +99,9 @@ var otherTasks = map[string]string{
 	"upgrade":   "upgrade update downgrade cluster-upgrade version-upgrade version-update",
 }
 
+// verbTasks lists the keys of otherTasks that can also have another object than the node.
+const verbTasks = "close move restart restore start stop uninstall upgrade"
+
 // flagSynonyms lists the words that people try instead of a flag's name.
 var flagSynonyms = map[string]string{
 	"account":  "user username system-id client",
@@ -155,7 +158,7 @@ func (g guess) meanings() (paths, tasks []string) {
 	}
 	named := exactNames(g.second, subcommandNames(g.parent), commandSynonyms)
 	if len(named) > 0 && !slices.Contains(named, "cluster") { // "close account" is not about the node's ports.
-		tasks = nil
+		tasks = slices.DeleteFunc(tasks, func(task string) bool { return isSynonym(task, verbTasks) })
 	}
 	isListed := len(paths)+len(tasks) > 0
 	paths = append(paths, g.byName()...)
