@@ -230,6 +230,9 @@ if [ -d released ]; then
 	remove_data
 	userdel smppbridge
 	chmod 0644 $etc/*.yaml
+	# The first release had no group, so only root and systemd read its secrets.
+	chown root:root $etc/{access_key,callback_secret}
+	chmod 0600 $etc/{access_key,callback_secret}
 	# The first release gets the start policy, without the keys that it does not know.
 	printf 'sim-key\nsim-secret\n' >$etc/access_key
 	sed -e '/newest_only/d; /ton_1/d; /client: sdk/d' -e "s|HASH .*|$(echo "$SMPP_PASSWORD" | unpacked/usr/bin/smppctl hash-password)|" \
