@@ -7,9 +7,13 @@ import (
 	"smppbridge/configs/textfile"
 )
 
+// CountryCode is the regular expression for the digits of a country code. No code begins with 0, and
+// only North America's begins with 1, so the prefix of a mainland mobile number does not match.
+const CountryCode = `(?:1|[2-9]\d{0,2})`
+
 // bracketedCode matches a leading country code such as "(+86)". Without the "+", the brackets are
 // ordinary separators.
-var bracketedCode = regexp.MustCompile(`^ *\( *(\+\d{1,3}) *\)`)
+var bracketedCode = regexp.MustCompile(`^ *\( *(\+` + CountryCode + `) *\)`)
 
 // Clean removes invisible characters and the brackets around a leading country code, and converts
 // full-width characters to ASCII. It keeps separators, because receipts repeat the address.

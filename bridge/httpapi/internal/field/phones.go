@@ -18,7 +18,7 @@ import (
 const rawPlus = '\v'
 
 // bracketedCode matches a country code such as "(+1)" with an unescaped "+", which is no blank there.
-var bracketedCode = regexp.MustCompile(`[(（]\v(\d{1,3})[)）]`)
+var bracketedCode = regexp.MustCompile(`[(（]\v(` + pasted.CountryCode + `)[)）]`)
 
 // MaxPhones limits how many numbers of a list are read. A list that is too long to send counts as a
 // refusal for each of them. The largest body holds fewer mainland numbers.
