@@ -9,9 +9,9 @@ import (
 	"net"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 
-	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/wording"
 )
 
@@ -30,22 +30,29 @@ var plainHTTPPage = template.Must(template.New("").Parse(`<!DOCTYPE html>
 // ExplainPlainHTTP wraps the listener below an HTTP server's TLS. A plain HTTP request then gets the
 // status 400 with a page that links to the HTTPS address, and its handshake fails as usual. There is
 // no redirect, because a client that sends its password unencrypted must not appear to work.
-func ExplainPlainHTTP(l net.Listener) net.Listener { return explainingListener{l} }
+// Paths with one of the exempt prefixes keep the one-line response of package http.
+func ExplainPlainHTTP(l net.Listener, exempt ...string) net.Listener {
+	return &explainingListener{l, exempt}
+}
 
-type explainingListener struct{ net.Listener }
+type explainingListener struct {
+	net.Listener
+	exempt []string
+}
 
-func (l explainingListener) Accept() (net.Conn, error) {
+func (l *explainingListener) Accept() (net.Conn, error) {
 	conn, err := l.Listener.Accept()
 	if err != nil {
 		return nil, err
 	}
-	return &explainingConn{Conn: conn}, nil
+	return &explainingConn{Conn: conn, exempt: l.exempt}, nil
 }
 
 // An explainingConn inspects the first bytes of the TLS handshake. It runs in the connection's
 // goroutine, under the handshake's deadline.
 type explainingConn struct {
 	net.Conn
+	exempt      []string
 	isInspected bool
 	isAnswered  bool
 }
@@ -74,11 +81,14 @@ func (c *explainingConn) Write(p []byte) (int, error) {
 	return c.Conn.Write(p)
 }
 
-// answer responds to a plain request. It leaves calls of the admin API to package http, because
-// smppctl prints that response.
+// answer responds to a plain request, unless its path is exempt.
 func (c *explainingConn) answer(request io.Reader) {
 	r, err := http.ReadRequest(bufio.NewReader(request))
-	if err != nil || strings.HasPrefix(r.URL.Path, adminapi.Prefix) {
+	if err != nil {
+		return
+	}
+	isExempt := slices.ContainsFunc(c.exempt, func(prefix string) bool { return strings.HasPrefix(r.URL.Path, prefix) })
+	if isExempt {
 		return
 	}
 	// The link omits the query, which can contain a password or a phone number.

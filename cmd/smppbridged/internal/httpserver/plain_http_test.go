@@ -18,7 +18,7 @@ func TestPlainHTTPIsExplained(t *testing.T) {
 			t.Error("a plain request has reached the handler")
 		}
 	}))
-	server.Listener = ExplainPlainHTTP(server.Listener)
+	server.Listener = ExplainPlainHTTP(server.Listener, "/v1/")
 	server.Config.ErrorLog = log.New(io.Discard, "", 0)
 	server.StartTLS()
 	defer server.Close()

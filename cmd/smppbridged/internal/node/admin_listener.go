@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"smppbridge/bridge/httpapi"
+	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/buildinfo"
 	"smppbridge/cmd/internal/nodefiles"
 	"smppbridge/cmd/internal/policytext"
@@ -152,7 +153,7 @@ func (n *Node) serveHTTP(name, setting, listen string, srv *http.Server, others 
 		return nil, err
 	}
 	if srv.TLSConfig != nil && srv == n.admin.server {
-		l = httpserver.ExplainPlainHTTP(l)
+		l = httpserver.ExplainPlainHTTP(l, adminapi.Prefix) // smppctl prints the admin API's responses.
 	}
 	l = n.watchPort(l, setting, srv.TLSConfig)
 	go func() { // This goroutine exits when srv.Shutdown is called.

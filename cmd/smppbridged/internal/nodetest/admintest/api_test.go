@@ -45,6 +45,8 @@ func TestAPIListenerExplainsPlainHTTP(t *testing.T) {
 				Want(t, "the response to "+method+" has "+part, strings.Contains(page, part), true)
 			}
 		}
+		_, page := Request(t, http.MethodGet, "http://"+s.APIAddr.String()+"/v1/sms/send.json", "")
+		Want(t, "a dialect's path with the admin API's prefix is explained", strings.Contains(page, "只接受 HTTPS"), true)
 	})
 }
 
