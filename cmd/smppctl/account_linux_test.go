@@ -88,3 +88,20 @@ func TestSettingsComplete(t *testing.T) {
 		}
 	}
 }
+
+func TestTerminalNamesAClosedPortOnce(t *testing.T) {
+	t.Parallel()
+	n := startDevNode(t)
+	policy := filepath.Join(t.TempDir(), "policy.yaml")
+	withCMPP := strings.Replace(n.run("policy show"), "\naccounts:\n", "\naccounts:\n  - {system_id: '901234', protocol: cmpp}\n", 1)
+	n.check(os.WriteFile(policy, []byte(withCMPP), 0o600))
+	for _, line := range []string{"account add 901235 --protocol cmpp --yes", "policy apply " + policy} {
+		for _, lang := range []string{"en", "zh"} {
+			screen, pipe := onScreenAndInPipe(t, strings.Fields(line+" --dry-run --lang "+lang+" --http "+n.addrs["HTTP"])...)
+			if strings.Count(screen, "config open cmpp") != 1 {
+				t.Errorf("%s: want the command once on a terminal, got:\n%s", line, screen)
+			}
+			wantParts(t, pipe, "`sudo smppctl config open cmpp`", "\nsudo smppctl config open cmpp")
+		}
+	}
+}

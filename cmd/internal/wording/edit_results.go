@@ -3,6 +3,7 @@ package wording
 import (
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"smppbridge/bridge/accounts"
@@ -60,4 +61,14 @@ func (l *Language) Todos(c adminapi.PolicyChange) (list []Todo) {
 		list = append(list, Todo{Sentence: l.Text("edit.unpriced", l.ClassNames(c.Unpriced))})
 	}
 	return list
+}
+
+// WarningsBesideTodos returns the warnings of a change, except those that repeat a todo's command.
+func (l *Language) WarningsBesideTodos(c adminapi.PolicyChange) []string {
+	warnings := slices.Clone(c.Warnings)
+	for _, todo := range l.Todos(c) {
+		namesSameCommand := func(warning string) bool { return todo.Lines != "" && strings.Contains(warning, todo.Lines) }
+		warnings = slices.DeleteFunc(warnings, namesSameCommand)
+	}
+	return warnings
 }

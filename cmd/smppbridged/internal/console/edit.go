@@ -5,9 +5,7 @@ import (
 	"errors"
 	"maps"
 	"net/http"
-	"slices"
 	"strconv"
-	"strings"
 
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/wording"
@@ -132,10 +130,7 @@ type doneView struct {
 func (r *request) showDone(v doneView) error {
 	maps.DeleteFunc(v.Nodes, func(_, state string) bool { return state == adminapi.PolicyInForce })
 	v.Todos = r.words.Todos(v.PolicyChange)
-	for _, todo := range v.Todos {
-		namesSameCommand := func(warning string) bool { return todo.Lines != "" && strings.Contains(warning, todo.Lines) }
-		v.Warnings = slices.DeleteFunc(v.Warnings, namesSameCommand)
-	}
+	v.Warnings = r.words.WarningsBesideTodos(v.PolicyChange)
 	if v.Diff != "" {
 		v.Changes = parsePolicyDiff(v.Diff)
 		v.Panels = append(v.Panels, *policyUndoPanel(r, adminapi.PolicyVersion{Version: v.Version}))

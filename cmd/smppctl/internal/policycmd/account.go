@@ -94,7 +94,7 @@ func (f *EditFlags) Report(cmd *cobra.Command, done adminapi.PolicyEdit, lines .
 	}
 	_, err := fmt.Fprintln(cmd.OutOrStdout(), strings.Join(lines, "\n"))
 	words := f.words(cmd)
-	for _, w := range done.Warnings {
+	for _, w := range warningsOf(cmd, done.PolicyChange) {
 		cmd.PrintErrln(words.Text("edit.warning", w))
 	}
 	printTodos(cmd, done.PolicyChange)
@@ -107,6 +107,15 @@ func (f *EditFlags) Report(cmd *cobra.Command, done adminapi.PolicyEdit, lines .
 		}
 	}
 	return err
+}
+
+// warningsOf returns the warnings to print before the todos. A script gets all, because it may look for one.
+func warningsOf(cmd *cobra.Command, change adminapi.PolicyChange) []string {
+	isOnScreen := cli.IsTerminal(cmd.OutOrStdout()) && cli.IsTerminal(cmd.ErrOrStderr())
+	if !isOnScreen {
+		return change.Warnings
+	}
+	return cli.ScreenLanguage(cmd).WarningsBesideTodos(change)
 }
 
 // printTodos says what a change of the policy still needs.
