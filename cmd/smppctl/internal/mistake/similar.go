@@ -54,53 +54,60 @@ var commandSynonyms = map[string]string{
 }
 
 // elsewhere lists the guesses for a command that is outside the guessed group. A guess has one word,
-// or two in either order, separated by a hyphen.
+// or two in either order, separated by a hyphen. In a guess of two words, "|" separates alternatives.
 var elsewhere = map[string]string{
 	"pause account":     "account-pause account-disable account-stop",
 	"resume account":    "account-resume account-enable account-start",
 	"pause template":    "template-pause template-disable",
 	"resume template":   "template-resume template-enable",
-	"template list":     "signature-list signature-ls signature-show",
+	"template list":     "signature|signatures-list|ls|show",
+	"template pull":     "template|templates-update",
 	"user add":          "useradd adduser",
 	"policy apply":      "reload config-reload",
 	"signature replace": "signature-rename company-rename",
 	"pause all":         "stop-all stop-sending stop-sms",
 	"resume all":        "start-all start-sending",
 	"cancel":            "queue-clear queue-purge queue-flush",
-	"account password":  "password-update",
-	"user password":     "password-update",
+	"account password":  "password-update|forgot",
+	"user password":     "password-update|forgot",
 	"notify test":       "webhook-test",
 	"user remove":       "user-disable",
 
 	"accesskey replace": "key-replace key-update key-change key-set accesskey-set accesskey-new ak credentials",
-	"account set":       "quota rate limit budget whitelist allowlist webhook ip address",
+	"account set":       "quota rate limit budget whitelist allowlist webhook ip address account-quota|rate|limit|budget",
 	"config open":       "config-set config-edit api cmpp console port http https tls ssl",
 	"notify set":        "notify-add notify-connect robot bot chat dingtalk wecom feishu daily webhook",
 
-	"account set ACCOUNT dry_run=true": "dry-run dryrun",
+	"account set ACCOUNT dry_run=true": "dry-run dryrun account-dry|dryrun",
 }
+
+const turnOff = "close|disable|stop|off|remove|delete|unset"
 
 // otherTasks lists the guesses for the tasks that no command of smppctl does, as in elsewhere. The
 // advice is in words/mistakes.yaml.
 var otherTasks = map[string]string{
 	"address":   "ip address",
 	"balance":   "balance",
-	"close":     "close config-close port-close port-disable api-close api-disable cmpp-close cmpp-disable console-close",
+	"close":     "close config-close port|ports|api|http|https|cmpp|console-" + turnOff,
 	"firewall":  "firewall",
 	"log":       "log logs",
 	"move":      "move migrate",
-	"notify":    "notify-off notify-disable notify-remove notify-delete notify-stop notify-unset robot-remove robot-off robot-stop",
-	"queue":     "queue queues",
+	"notify":    "notify|robot|bot|chat|alert|alerts|dingtalk|wecom|feishu-" + turnOff,
+	"queue":     "queue queues mns",
 	"restart":   "restart reboot reload cluster-restart config-reload",
-	"restore":   "restore recover recovery backup-restore cluster-restore cluster-recover",
-	"start":     "start run serve",
+	"restore":   "restore recover recovery backup|cluster|messages|journal-restore|recover",
+	"start":     "start run serve cluster-start",
 	"stop":      "stop shutdown cluster-stop",
 	"uninstall": "uninstall",
 	"upgrade":   "upgrade update downgrade cluster-upgrade version-upgrade version-update",
 }
 
 // verbTasks lists the keys of otherTasks that can also have another object than the node.
-const verbTasks = "close move restart restore start stop uninstall upgrade"
+const verbTasks = "close move restore start stop upgrade"
+
+// nodeWords lists the words beside which such a task is still about the node.
+const nodeWords = "node nodes cluster server host machine system service daemon gateway bridge smppbridge smppbridged " +
+	"smppctl package release version data database db disk kannel jasmin all now latest from to"
 
 // flagSynonyms lists the words that people try instead of a flag's name.
 var flagSynonyms = map[string]string{
@@ -146,7 +153,7 @@ func (g guess) meanings() (paths, tasks []string) {
 	if g.parent.HasParent() {
 		noun = g.parent.Name()
 	}
-	paths, tasks = listed(verb+"-"+noun, noun+"-"+verb)
+	paths, tasks = listed(func(entry string) bool { return isPair(entry, verb, noun) || isPair(entry, noun, verb) })
 	if len(paths)+len(tasks) > 0 {
 		return paths, tasks
 	}
@@ -154,10 +161,9 @@ func (g guess) meanings() (paths, tasks []string) {
 		return paths, nil
 	}
 	if !g.parent.HasParent() {
-		paths, tasks = listed(g.first, g.second)
+		paths, tasks = listed(func(entry string) bool { return entry == g.first || entry == g.second })
 	}
-	named := exactNames(g.second, subcommandNames(g.parent), commandSynonyms)
-	if len(named) > 0 && !slices.Contains(named, "cluster") { // "close account" is not about the node's ports.
+	if !g.mayMeanNode() { // "close account" is not about the node's ports.
 		tasks = slices.DeleteFunc(tasks, func(task string) bool { return isSynonym(task, verbTasks) })
 	}
 	isListed := len(paths)+len(tasks) > 0
@@ -171,12 +177,23 @@ func (g guess) meanings() (paths, tasks []string) {
 	return withoutRepeats(paths), tasks
 }
 
-// listed returns the entries of elsewhere and otherTasks that have one of the guesses.
-func listed(guesses ...string) (paths, tasks []string) {
+// mayMeanNode reports whether the guess names no other object than the node.
+func (g guess) mayMeanNode() bool {
+	namesNode := isSynonym(g.first, nodeWords) || isSynonym(g.second, nodeWords)
+	isFileOrVersion := strings.ContainsAny(g.second, "./")
+	return g.second == "" || namesNode || isFileOrVersion
+}
+
+// isPair reports whether an entry such as "port|api-close" has the two words in this order.
+func isPair(entry, first, second string) bool {
+	left, right, hasTwo := strings.Cut(entry, "-")
+	return hasTwo && slices.Contains(strings.Split(left, "|"), first) && slices.Contains(strings.Split(right, "|"), second)
+}
+
+// listed returns the keys of elsewhere and otherTasks that have a matching entry.
+func listed(matches func(entry string) bool) (paths, tasks []string) {
 	keysIn := func(table map[string]string) []string {
-		isOther := func(key string) bool {
-			return !slices.ContainsFunc(guesses, func(typed string) bool { return isSynonym(typed, table[key]) })
-		}
+		isOther := func(key string) bool { return !slices.ContainsFunc(strings.Fields(table[key]), matches) }
 		return slices.DeleteFunc(slices.Sorted(maps.Keys(table)), isOther)
 	}
 	return withPrefix("smppctl ", keysIn(elsewhere)), keysIn(otherTasks)
