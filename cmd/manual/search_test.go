@@ -56,6 +56,7 @@ func TestTasksDoNotDisplaceASection(t *testing.T) {
 	t.Parallel()
 	for query, want := range map[string]string{
 		"改名": "replace-a-signature", "发错": "pause-and-cancel", "密钥泄露": "keys", "改权限": "roles", "涨价": "tasks",
+		"自动备份": "back-up", "补发失败": "resend-failed-messages",
 	} {
 		if hits := search(query, "zh"); len(hits) == 0 || hits[0].Anchor != want {
 			t.Errorf("search for %s: want #%s first, got %+v", query, want, hits[:min(len(hits), 2)])
