@@ -2,6 +2,7 @@ package mistake
 
 import (
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -103,11 +104,17 @@ var otherTasks = map[string]string{
 }
 
 // verbTasks lists the keys of otherTasks that can also have another object than the node.
-const verbTasks = "close move restore start stop upgrade"
+const verbTasks = "close move restart restore start stop uninstall upgrade"
 
-// nodeWords lists the words beside which such a task is still about the node.
-const nodeWords = "node nodes cluster server host machine system service daemon gateway bridge smppbridge smppbridged " +
-	"smppctl package release version data database db disk kannel jasmin all now latest from to"
+// vagueVerbs take almost any object, so they mean the node only alone, or before one of nodeWords.
+const (
+	vagueVerbs = "close move run start stop update"
+	nodeWords  = "node nodes cluster server host machine system service process daemon gateway bridge smppbridge smppbridged " +
+		"smppctl package release version data database disk all now up to"
+)
+
+// shortValue matches a node's name, a port or a version, but no phone number or message ID.
+var shortValue = regexp.MustCompile(`^[a-z]*[\d.]{1,7}$`)
 
 // flagSynonyms lists the words that people try instead of a flag's name.
 var flagSynonyms = map[string]string{
@@ -142,8 +149,13 @@ func newGuess(parent *cobra.Command, args []string) guess {
 		isJoiner := func(r rune) bool { return r == '-' || r == '_' }
 		words = slices.Concat(strings.FieldsFunc(args[0], isJoiner), args[1:])
 	}
-	words = slices.Concat(words, []string{"", ""})
-	return guess{parent, strings.ToLower(words[0]), strings.ToLower(words[1])}
+	words = slices.Concat(words, []string{"", "", ""})
+	g := guess{parent, strings.ToLower(words[0]), strings.ToLower(words[1])}
+	third := strings.ToLower(words[2])
+	if isSynonym(third, "account accounts client user users key keys node") { // "delete cmpp account" is not about the port.
+		g.second = third
+	}
+	return g
 }
 
 // meanings returns the commands and the keys of otherTasks that the guess may mean. Two words that
@@ -180,8 +192,13 @@ func (g guess) meanings() (paths, tasks []string) {
 // mayMeanNode reports whether the guess names no other object than the node.
 func (g guess) mayMeanNode() bool {
 	namesNode := isSynonym(g.first, nodeWords) || isSynonym(g.second, nodeWords)
-	isFileOrVersion := strings.ContainsAny(g.second, "./")
-	return g.second == "" || namesNode || isFileOrVersion
+	if g.second == "" || namesNode {
+		return true
+	}
+	if isSynonym(g.first, vagueVerbs) {
+		return shortValue.MatchString(g.second)
+	}
+	return len(exactNames(g.second, subcommandNames(g.parent), commandSynonyms)) == 0
 }
 
 // isPair reports whether an entry such as "port|api-close" has the two words in this order.
