@@ -69,8 +69,8 @@ var elsewhere = map[string]string{
 	"pause all":         "stop-all stop-sending stop-sms",
 	"resume all":        "start-all start-sending",
 	"cancel":            "queue-clear queue-purge queue-flush",
-	"account password":  "password-update|forgot",
-	"user password":     "password-update|forgot",
+	"account password":  "password-update|forgot|recover|restore",
+	"user password":     "password-update|forgot|recover|restore",
 	"notify test":       "webhook-test",
 	"user remove":       "user-disable",
 
@@ -106,15 +106,15 @@ var otherTasks = map[string]string{
 // verbTasks lists the keys of otherTasks that can also have another object than the node.
 const verbTasks = "close move restart restore start stop uninstall upgrade"
 
-// vagueVerbs take almost any object, so they mean the node only alone, or before one of nodeWords.
+// vagueVerbs take almost any object, so they mean the node only alone, or beside one of nodeWords.
 const (
 	vagueVerbs = "close move run start stop update"
 	nodeWords  = "node nodes cluster server host machine system service process daemon gateway bridge smppbridge smppbridged " +
-		"smppctl package release version data database disk all now up to"
+		"smppctl package release version data database db disk kannel jasmin all now up to latest self force rolling"
 )
 
-// shortValue matches a node's name, a port or a version, but no phone number or message ID.
-var shortValue = regexp.MustCompile(`^[a-z]*[\d.]{1,7}$`)
+// nodeOrVersion matches words such as "n1" and "0.17.0".
+var nodeOrVersion = regexp.MustCompile(`^(n\d+|node\d+|v?\d+\.[\d.]+)$`)
 
 // flagSynonyms lists the words that people try instead of a flag's name.
 var flagSynonyms = map[string]string{
@@ -152,7 +152,8 @@ func newGuess(parent *cobra.Command, args []string) guess {
 	words = slices.Concat(words, []string{"", "", ""})
 	g := guess{parent, strings.ToLower(words[0]), strings.ToLower(words[1])}
 	third := strings.ToLower(words[2])
-	if isSynonym(third, "account accounts client user users key keys node") { // "delete cmpp account" is not about the port.
+	isQualifier := isSynonym(g.second, "smpp cmpp http api console the")
+	if isQualifier && isSynonym(third, "account accounts client user users key keys node") { // "delete cmpp account" is not about the port.
 		g.second = third
 	}
 	return g
@@ -195,10 +196,12 @@ func (g guess) mayMeanNode() bool {
 	if g.second == "" || namesNode {
 		return true
 	}
-	if isSynonym(g.first, vagueVerbs) {
-		return shortValue.MatchString(g.second)
+	if isSynonym(g.first, vagueVerbs) || isSynonym(g.second, vagueVerbs) {
+		return nodeOrVersion.MatchString(g.second)
 	}
-	return len(exactNames(g.second, subcommandNames(g.parent), commandSynonyms)) == 0
+	commands := subcommandNames(g.parent)
+	namesCommand := slices.Contains(commands, g.first) || len(exactNames(g.second, commands, commandSynonyms)) > 0
+	return !namesCommand
 }
 
 // isPair reports whether an entry such as "port|api-close" has the two words in this order.
