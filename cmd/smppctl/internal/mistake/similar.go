@@ -63,6 +63,7 @@ var elsewhere = map[string]string{
 	"resume template":   "template-resume template-enable",
 	"template list":     "signature|signatures-list|ls|show",
 	"template pull":     "template|templates-update",
+	"key new":           "key-replace|update|change|set",
 	"user add":          "useradd adduser",
 	"policy apply":      "reload config-reload",
 	"signature replace": "signature-rename company-rename",
@@ -82,18 +83,18 @@ var elsewhere = map[string]string{
 	"account set ACCOUNT dry_run=true": "dry-run dryrun account-dry|dryrun",
 }
 
-const turnOff = "close|disable|stop|off|remove|delete|unset"
+const turnOff = "close|disable|stop|off"
 
 // otherTasks lists the guesses for the tasks that no command of smppctl does, as in elsewhere. The
 // advice is in words/mistakes.yaml.
 var otherTasks = map[string]string{
 	"address":   "ip address",
 	"balance":   "balance",
-	"close":     "close config-close port|ports|api|http|https|cmpp|console-" + turnOff,
+	"close":     "close config-close port|ports-remove|delete port|ports|api|http|https|cmpp|console-" + turnOff,
 	"firewall":  "firewall",
 	"log":       "log logs",
 	"move":      "move migrate",
-	"notify":    "notify|robot|bot|chat|alert|alerts|dingtalk|wecom|feishu-" + turnOff,
+	"notify":    "notify|robot|bot|chat|alert|alerts|dingtalk|wecom|feishu-remove|delete|unset|" + turnOff,
 	"queue":     "queue queues mns",
 	"restart":   "restart reboot reload cluster-restart config-reload",
 	"restore":   "restore recover recovery backup|cluster|messages|journal-restore|recover",
@@ -110,11 +111,11 @@ const verbTasks = "close move restart restore start stop uninstall upgrade"
 const (
 	vagueVerbs = "close move run start stop update"
 	nodeWords  = "node nodes cluster server host machine system service process daemon gateway bridge smppbridge smppbridged " +
-		"smppctl package release version data database db disk kannel jasmin all now up to latest self force rolling"
+		"smppbridged.service smppctl package release version data database db disk kannel jasmin all now up to latest self force rolling"
 )
 
 // nodeOrVersion matches words such as "n1" and "0.17.0".
-var nodeOrVersion = regexp.MustCompile(`^(n\d+|node\d+|v?\d+\.[\d.]+)$`)
+var nodeOrVersion = regexp.MustCompile(`^(n\d+|node-?\d+|v?\d+\.[\d.]+)$`)
 
 // flagSynonyms lists the words that people try instead of a flag's name.
 var flagSynonyms = map[string]string{
