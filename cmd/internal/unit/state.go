@@ -18,10 +18,11 @@ const (
 	DoctorHint  = "For the cure, run: sudo smppctl doctor"
 )
 
-// A State tells whether the service stays up. It is zero if the service runs, is stopped or is unknown.
+// A State tells whether the service stays up. It is zero if the service runs and is enabled, is stopped or is unknown.
 type State struct {
 	Restarting bool   // systemd starts the node again and again
 	Failed     bool   // systemd has given up
+	NotEnabled bool   // the service is active, but a boot would not start it
 	LastError  string // why the last process ended; empty if the journal does not show it
 }
 
@@ -53,6 +54,7 @@ func askState() State {
 	var now unix.Timespec
 	_ = unix.ClockGettime(unix.CLOCK_MONOTONIC, &now) // Every system has this clock.
 	state := State{Restarting: p.keepsRestarting(time.Duration(now.Nano())), Failed: p["ActiveState"] == "failed"}
+	state.NotEnabled = Is("active") && !Is("enabled")
 	if state.Restarting || state.Failed {
 		journal, _ := exec.Command("journalctl", "--unit=smppbridged.service", "--boot", "--lines=1000", "--output=json").Output()
 		state.LastError = lastError(string(journal), p["MainPID"])

@@ -91,3 +91,14 @@ chmod +x systemctl journalctl`)
 		t.Errorf("got %+v, want %+v", got, want)
 	}
 }
+
+func TestOnlyAnActiveServiceIsReportedAsNotEnabled(t *testing.T) {
+	dir := prepared(t, `printf '#!/bin/sh\ncase $TRUE in *$2*) ;; *) exit 1 ;; esac\n' >systemctl; chmod +x systemctl`)
+	t.Setenv("PATH", dir+":"+os.Getenv("PATH"))
+	for states, want := range map[string]bool{"is-active": true, "is-active is-enabled": false, "is-enabled": false, "": false} {
+		t.Setenv("TRUE", states)
+		if got := askState().NotEnabled; got != want {
+			t.Errorf("%q: got %t, want %t", states, got, want)
+		}
+	}
+}

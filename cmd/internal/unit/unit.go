@@ -145,7 +145,8 @@ func (u Unit) setsCredentialsDirectory() bool {
 // MayGainAccess reports whether the node might start although its user cannot read a configured file now.
 func (u Unit) MayGainAccess() bool {
 	preparesFiles := len(u.Words("ExecStartPre")) > 0
-	hasCapabilities := len(u.Words("AmbientCapabilities")) > 0
+	mayOpenFiles := func(capability string) bool { return !strings.EqualFold(capability, "CAP_NET_BIND_SERVICE") }
+	hasCapabilities := slices.ContainsFunc(u.Words("AmbientCapabilities"), mayOpenFiles)
 	runsAsRoot := strings.HasPrefix(u.Program, "+") || strings.HasPrefix(u.Program, "!")
 	return preparesFiles || hasCapabilities || runsAsRoot || u.setsCredentialsDirectory()
 }

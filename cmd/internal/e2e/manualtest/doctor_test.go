@@ -1,6 +1,7 @@
 package manualtest
 
 import (
+	"regexp"
 	"strings"
 	"testing"
 
@@ -59,5 +60,27 @@ sed -i 's/file: policy.yaml/file: policy.d, follow: true/' smppbridged.yaml`)
 	s.shell("echo yes | " + advice)
 	if out := s.doctor(); !strings.Contains(out, "is in force as version 3") {
 		t.Errorf("after %q:\n%s", advice, out)
+	}
+}
+
+func TestDoctorWarnsOnlyOfAPolicyFileThatMayHoldAnEdit(t *testing.T) {
+	daemontest.SkipIfShort(t)
+	s := install(t, newSimulator(t))
+	s.start()
+	s.shell("smppctl account set lab rate=99 --yes")
+	for _, step := range []struct{ change, want string }{
+		{"touch -t 202001010000 policy.yaml", `ok .* differs from version 2.*the file is older`},
+		{"touch -t 203701010000 policy.yaml", `warn .* differs from version 2`},
+		{"mkdir d; mv policy.yaml d; touch -t 202001010000 d; sed -i 's/policy.yaml/d/' smppbridged.yaml", `warn .* differs from version 2`},
+		{"touch -t 202001010000 d/policy.yaml", `ok .* the file is older`},
+		{"sed -i 's/file: d}/file: d, follow: true}/' smppbridged.yaml", `warn .* differs from version 2`},
+		{": >d/policy.yaml", `does not start with an invalid policy file`},
+		{"sed -i 's/, follow: true//' smppbridged.yaml", `starts without it only if it has a stored policy`},
+		{"sed -i 's/source: file/source: smpp/' smppbridged.yaml", `fail .* the active policy does not fit`},
+	} {
+		s.shell("cd /etc/smppbridge; " + step.change)
+		if out := s.doctor(); !regexp.MustCompile("(?i)"+step.want).MatchString(out) || strings.Contains(out, "show >") {
+			t.Errorf("after %q, want %q and no redirection:\n%s", step.change, step.want, out)
+		}
 	}
 }

@@ -93,7 +93,7 @@ edit.unchanged.console: ["Nothing to change. Policy version {1} stays active.", 
 edit.dry_run: ["Dry run: nothing was changed.", "仅为预览，未做任何修改。"]
 edit.warning: ["Warning: {1}", "警告：{1}"]
 edit.patch: ["Put these lines into the policy file too. Otherwise the next change of the file undoes this one.", "请将以下改动同时写入策略文件，否则下次修改该文件时，本次修改会被覆盖。"]
-doctor.update_file: ["The node reads the file only at its first start. See the difference with `smppctl policy diff {1}`. Then update the file: smppctl policy show > {1}", "节点只在首次启动时读取该文件。请先用 `smppctl policy diff {1}` 查看差异，再更新文件：smppctl policy show > {1}"]
+doctor.file_not_followed: ["The node applies the file only at its first start. {1}", "节点只在首次启动时应用该文件。{1}"]
 doctor.reconcile_file: ["See the difference with `smppctl policy diff {1}`. To keep the version in force, copy its changes there from `smppctl policy show`. To replace it, run: smppctl policy apply {1}", "请先用 `smppctl policy diff {1}` 查看差异。要保留生效的版本，请从 `smppctl policy show` 的输出中把改动抄入文件；要以文件为准，请运行：smppctl policy apply {1}"]
 doctor.change_in_force: ["Unless the setting is intended, save the output of `smppctl policy show`, change this key there, and run `smppctl policy apply` with that file.", "如果不是有意这样设置，请保存 `smppctl policy show` 的输出，在其中修改该项，再用 `smppctl policy apply` 应用。"]
 edit.node: ["Node {1}: {2}.", "节点 {1}：{2}。"]

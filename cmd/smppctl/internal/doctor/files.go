@@ -98,7 +98,7 @@ func (d *doctor) checkPolicy() []adminapi.Endpoint {
 		p, content, err = nodefiles.CheckPolicy(d.cfg, file, content)
 	}
 	if err != nil {
-		d.add(Fail, "policy", d.words().Explain(err), d.sprintf("Correct the file. The node does not start with an invalid policy file."))
+		d.add(Fail, "policy", d.words().Explain(err), d.invalidFileAdvice())
 		return nil
 	}
 	d.ok("policy", d.sprintf("%s is valid", file))

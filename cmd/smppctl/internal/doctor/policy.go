@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"smppbridge/bridge/aliyun"
 	"smppbridge/bridge/counterpart"
@@ -32,6 +33,7 @@ func (d *doctor) comparePolicy(ctx context.Context) {
 	if err == nil {
 		d.policySource = []byte(inForce.Document)
 		d.policy = policytext.Parse(d.policySource)
+		d.checkPolicyFits()
 	}
 	switch {
 	case d.document == nil:
@@ -39,21 +41,49 @@ func (d *doctor) comparePolicy(ctx context.Context) {
 		d.add(Warn, "policy", d.sprintf("cannot compare %s with the policy in force: %v", file, d.words().CallError(err)), d.sprintf("Run: sudo smppctl doctor"))
 	case policytext.Same(d.document, []byte(inForce.Document)):
 		d.ok("policy", d.sprintf("%s is in force as version %d", file, version))
+	case !d.cfg.Policy.Follow && isOlder(file, inForce.At):
+		d.inform("policy", d.sprintf("%s differs from version %d, which is in force; the file is older, and only a node without data needs it", file, version))
 	default:
 		d.add(Warn, "policy", d.sprintf("%s differs from version %d, which is in force", file, version), d.differenceAdvice())
 	}
 }
 
+// checkPolicyFits reports credentials that the active policy needs, and that the configuration has lost.
+// A followed file may replace that policy at the next start.
+func (d *doctor) checkPolicyFits() {
+	if err := d.cfg.CheckPolicy(d.policy); err != nil && !d.cfg.Policy.Follow {
+		d.add(Fail, "policy", d.sprintf("the active policy does not fit %s: %s", d.File, d.words().Explain(err)),
+			d.sprintf("Before the next restart, restore these credentials, or remove what uses them from the policy."))
+	}
+}
+
+// isOlder reports whether a policy file, or a policy directory with all its files, was last changed before t.
+func isOlder(path string, t time.Time) bool {
+	source, _ := configs.ReadPolicySource(path) // checkPolicy has read it.
+	for _, file := range append(source.Files, path) {
+		if info, err := os.Stat(file); err != nil || !info.ModTime().Before(t) {
+			return false
+		}
+	}
+	return true
+}
+
 // differenceAdvice says how to make the policy file and the policy in force equal. It never advises a
 // reload, because a reload does not apply an unchanged file over an operator's change.
 func (d *doctor) differenceAdvice() string {
-	file := d.cfg.Policy.File
-	info, err := os.Stat(file)
-	isDirectory := err == nil && info.IsDir()
-	if d.cfg.Policy.Follow || isDirectory {
-		return d.text("doctor.reconcile_file", wording.ShellWord(file))
+	advice := d.text("doctor.reconcile_file", wording.ShellWord(d.cfg.Policy.File))
+	if d.cfg.Policy.Follow {
+		return advice
 	}
-	return d.text("doctor.update_file", file)
+	return d.text("doctor.file_not_followed", advice)
+}
+
+// invalidFileAdvice says when the node needs its policy file.
+func (d *doctor) invalidFileAdvice() string {
+	if d.cfg.Policy.Follow {
+		return d.sprintf("Correct the file. The node does not start with an invalid policy file.")
+	}
+	return d.sprintf("Correct the file. The node starts without it only if it has a stored policy that fits its credentials.")
 }
 
 // changeAdvice says how to change a key of the policy without undoing other changes.

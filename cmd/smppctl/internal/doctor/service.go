@@ -75,6 +75,9 @@ func (d *doctor) checkServiceState() {
 	case d.State.Failed: // This state outlasts a repair.
 		d.add(Warn, "node", d.sprintf("the service has failed")+lastError,
 			d.sprintf("When the cause is corrected, start it again: systemctl start smppbridged"))
+	case d.State.NotEnabled:
+		d.add(Warn, "node", d.sprintf("the service is active but not enabled, so it does not start after a reboot"),
+			d.sprintf("Unless failover software starts it, run: sudo systemctl enable smppbridged"))
 	}
 }
 
