@@ -115,6 +115,14 @@ groups:
           summary: The cluster certificate of {{ or $labels.node $labels.instance }}, or its CA, {{ if gt $value 0.0 }}expires in {{ $value | humanizeDuration }}{{ else }}has expired{{ end }}.
           runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#cluster-certificate-expires'
 
+      - alert: SmppbridgeRestartBlocked
+        expr: smppbridge_restart_blocked == 1
+        for: 5m
+        labels: {severity: page}
+        annotations:
+          summary: Node {{ or $labels.node $labels.instance }} would fail to restart with its current files.
+          runbook: '{{ range query "topk(1, timestamp(smppbridge:manual))" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#restart-blocked'
+
       - alert: SmppbridgePolicyFileBlocked
         expr: smppbridge_policy_file_blocked == 1
         for: 15m

@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"os"
 	"os/signal"
+	"path/filepath"
 	"syscall"
 
 	"github.com/coreos/go-systemd/v22/activation"
@@ -43,11 +44,13 @@ func run(ctx context.Context, file string, stderr io.Writer) (err error) {
 	log := newLogger(stderr, cfg.Log, level)
 	explain := keepDataOwner(file, cfg.DataDir, log)
 	defer func() { err = explain(err) }()
+	restartCheck := nodefiles.NewRestartCheck(file, cfg) // A pipe may be removed once it has been read.
 	opts, err := nodeOptions(cfg, log)
 	if err != nil {
 		return usageError{err}
 	}
 	opts.DefaultID = defaultID
+	opts.RestartCheck = restartCheck
 	opts.ConfigHash = nodefiles.ReadConfigHash(file)
 	opts.Inherited = activation.Files(true)
 	if q, ok := stderr.(*logQueue); ok {
@@ -61,6 +64,9 @@ func run(ctx context.Context, file string, stderr io.Writer) (err error) {
 		opts.Log.Warn("configuration", "warning", w)
 	}
 	n, err := node.Start(ctx, opts)
+	if errors.Is(err, node.ErrNoPolicy) {
+		return usageError{opts.PolicyFault}
+	}
 	if err != nil {
 		return unlessStopped(ctx, err)
 	}
@@ -93,9 +99,12 @@ func nodeOptions(cfg *configs.Node, log *slog.Logger) (node.Options, error) {
 		return node.Options{}, err
 	}
 	if cfg.Policy.File != "" {
-		if opts.Policy, err = nodefiles.Policy(cfg); err != nil {
-			return node.Options{}, err
-		}
+		opts.Policy, opts.PolicyFault = nodefiles.Policy(cfg)
+	}
+	// If there is a state file, node.Start decides by its content.
+	needsPolicyFile := cfg.Policy.Follow || !exists(filepath.Join(cfg.DataDir, node.StateName))
+	if opts.PolicyFault != nil && needsPolicyFile {
+		return node.Options{}, opts.PolicyFault
 	}
 	return opts, nil
 }

@@ -168,6 +168,23 @@ is_spared "$pid" "cannot read $etc/policy.yaml"
 sed -n 's/^Run: //p' install.log | sh -ex
 under_binds ok /usr/share/smppbridge/setup
 
+step "a killed node sends again although its policy file is empty"
+pid=$(property MainPID)
+: >$etc/policy.yaml
+kill -9 "$pid"
+wait_for restarted "$pid"
+send
+wait_for logged "the policy file is unusable"
+if smppctl config check $etc/smppbridged.yaml; then false; fi
+grep '^smppctl policy show .* install ' $manual/policy.md | sed 's/sudo //' | sh -ex
+smppctl config check $etc/smppbridged.yaml
+
+step "doctor warns of a service that a boot would not start"
+systemctl disable smppbridged
+smppctl doctor --offline >doctor.log
+grep "active but not enabled" doctor.log
+systemctl enable smppbridged
+
 step "drain closes the port, and a restart ends the drain"
 smppctl drain --force --grace 0s
 port_closed

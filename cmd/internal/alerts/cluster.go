@@ -129,6 +129,14 @@ var clusterAlerts = []*Alert{{
 		Summary: "The cluster certificate of {{ or $labels.node $labels.instance }}, or its CA, {{ if gt $value 0.0 }}expires in {{ $value | humanizeDuration }}{{ else }}has expired{{ end }}.",
 	},
 }, {
+	Name: "RestartBlocked", About: adminapi.KindNode, Serious: true, Wait: 5 * time.Minute,
+	Ends:       WithState,
+	Conditions: []*Condition{{Value: gauge("restart_blocked")}},
+	Prometheus: Rule{
+		Expr:    `smppbridge_restart_blocked == 1`,
+		Summary: "Node {{ or $labels.node $labels.instance }} would fail to restart with its current files.",
+	},
+}, {
 	Name: "PolicyFileBlocked", About: adminapi.KindNode, Wait: 15 * time.Minute,
 	Conditions: []*Condition{{Value: gauge("policy_file_blocked")}},
 	Prometheus: Rule{

@@ -18,8 +18,22 @@ import (
 // setting, it returns a warning, as it does for a damaged block in a certificate file. It skips the
 // settings that name a pending file, which the caller is about to write.
 func Check(cfg *configs.Node, pending ...string) (warnings []error, err error) {
-	log := slog.New(slog.DiscardHandler)
 	c := checker{pending: pending}
+	err = c.check(cfg)
+	return c.warnings, err
+}
+
+type checker struct {
+	pending []string
+	// isEnvironmentKnown is nil outside the running node. See [RestartCheck.isEnvironmentKnown].
+	isEnvironmentKnown func(name string, cred configs.Credential) bool
+
+	warnings []error
+	faults   []error
+}
+
+func (c *checker) check(cfg *configs.Node) error {
+	log := slog.New(slog.DiscardHandler)
 	if cfg.Callback.Listen != "" && c.canRead("callback.secret_file", cfg.Callback.SecretFile) {
 		c.note(CallbackSecret(cfg.Callback))
 	}
@@ -47,13 +61,7 @@ func Check(cfg *configs.Node, pending ...string) (warnings []error, err error) {
 	if cfg.Policy.File != "" && c.canRead("policy.file", cfg.Policy.File) {
 		c.note(Policy(cfg))
 	}
-	return c.warnings, errors.Join(c.faults...)
-}
-
-type checker struct {
-	pending  []string
-	warnings []error
-	faults   []error
+	return errors.Join(c.faults...)
 }
 
 func (c *checker) note(_ any, err error) { c.faults = append(c.faults, err) }
@@ -87,7 +95,9 @@ func (c *checker) credential(name string, cred configs.Credential, log *slog.Log
 	c.note(Logins(one))
 	c.note(TencentKeys(one))
 	_, err := Credentials(one, log)
-	if err != nil && (cred.File == "" || cred.Source == "oidc") {
+	needsEnvironment := cred.File == "" || cred.Source == "oidc"
+	hasEnvironment := c.isEnvironmentKnown != nil && c.isEnvironmentKnown(name, cred)
+	if err != nil && needsEnvironment && !hasEnvironment {
 		c.warnings = append(c.warnings, textfile.Errorf("%w; the node starts only if the service's environment provides these credentials", err))
 		return
 	}

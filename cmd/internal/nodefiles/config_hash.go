@@ -52,7 +52,7 @@ func settingLines(path string, n *yaml.Node) (lines []string) {
 // ReadConfigHash returns the [ConfigHash] of a file, or "" if the file is not a valid configuration.
 func ReadConfigHash(path string) string {
 	// A pipe can be read only once.
-	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
+	if !isRegular(path) {
 		return ""
 	}
 	content, err := os.ReadFile(path)

@@ -5,6 +5,7 @@ import (
 	"net/netip"
 	"net/url"
 	"strings"
+	"sync/atomic"
 
 	"smppbridge/configs"
 	"smppbridge/configs/credfile"
@@ -41,6 +42,31 @@ func NotifyRobot(c configs.Notify) (Robot, error) {
 		return Robot{}, fmt.Errorf("notify.url_file: %s: %w", c.URLFile, err)
 	}
 	return robot, nil
+}
+
+// A RobotFile is a running node's notify.url_file. It remembers the last usable robot, so that a fault
+// of the file does not silence the alarm about it.
+type RobotFile struct {
+	Config configs.Notify
+	last   atomic.Pointer[Robot]
+}
+
+// Read returns the robot that is in the file now.
+func (f *RobotFile) Read() (Robot, error) {
+	robot, err := NotifyRobot(f.Config)
+	if err == nil {
+		f.last.Store(&robot)
+	}
+	return robot, err
+}
+
+// LastUsable is like Read, but returns the robot of an earlier read while the file is unusable.
+func (f *RobotFile) LastUsable() (Robot, error) {
+	robot, err := f.Read()
+	if last := f.last.Load(); err != nil && last != nil {
+		return *last, nil
+	}
+	return robot, err
 }
 
 // ParseRobot reads the content of notify.url_file. It knows the service by the URL's path, because

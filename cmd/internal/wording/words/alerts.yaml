@@ -19,6 +19,7 @@ problem.ClockWrong: ["The clock of node {object} is wrong", "节点 {object} 的
 problem.StatesDiffer: ["The stored data of a node differs from the majority", "有节点的数据与多数节点不一致"]
 problem.StatesDiffer.undecided: ["The stored data of the nodes differs, and no majority agrees", "各节点的数据不一致，且无法形成多数"]
 problem.PolicyFileBlocked: ["Node {object} cannot apply its policy file", "节点 {object} 无法应用其策略文件"]
+problem.RestartBlocked: ["Node {object} would fail to restart with its current files", "节点 {object} 的文件有误，重启后将无法启动"]
 problem.PolicyTrialUndone: ["A policy change failed its trial and was undone", "策略变更未通过试用，已自动撤回"]
 problem.NodeDrained: ["Node {object} is drained and serves no clients", "节点 {object} 已排空，不再为客户端提供服务"]
 problem.NodeBehind: ["Node {object} is {count} log entries behind", "节点 {object} 有 {count} 条日志待同步"]

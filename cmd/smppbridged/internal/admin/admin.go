@@ -42,6 +42,7 @@ import (
 	"smppbridge/bridge/unmatched"
 	"smppbridge/cluster"
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/nodefiles"
 	"smppbridge/cmd/internal/refusals"
 	"smppbridge/cmd/internal/wording"
 	"smppbridge/cmd/smppbridged/internal/access"
@@ -77,6 +78,7 @@ type Server struct {
 	Policy   func() *configs.Policy // the policy in use, or an empty one
 	Ending   <-chan struct{}        // closed when the node begins to stop
 	Dial     notify.Dial            // for the test post
+	Robot    *nodefiles.RobotFile   // for the test post
 
 	ConfigHash string // see nodefiles.ConfigHash; empty without a configuration file
 

@@ -105,7 +105,7 @@ func (s *Server) testNotification(r request, _ empty) (empty, error) {
 	if s.Config.Notify.URLFile == "" {
 		return empty{}, policychange.Refuse(http.StatusConflict, "", "no_robot")
 	}
-	robot := notify.Options{Config: s.Config.Notify, Node: s.Config.NodeID, Dial: s.Dial, Now: s.Cluster.Now}
+	robot := notify.Options{Config: s.Config.Notify, Robot: s.Robot.Read, Node: s.Config.NodeID, Dial: s.Dial, Now: s.Cluster.Now}
 	if err := notify.Test(r.Context(), robot); err != nil {
 		return empty{}, robotFailure(wording.FromContext(r.Context()), err)
 	}

@@ -26,7 +26,7 @@ import (
 func newAdminAPI(n *Node, guard *access.Guard) *admin.Server {
 	return &admin.Server{
 		Config: &n.opts.Node, Log: n.log, LogLevel: n.logLevel, Metrics: n.Registry, Guard: guard, Audit: n.audit,
-		Starting: n.starting, Ready: n.Ready, Ending: n.ending, Dial: n.opts.Host.Dial,
+		Starting: n.starting, Ready: n.Ready, Ending: n.ending, Dial: n.opts.Host.Dial, Robot: n.robot,
 		ConfigHash: n.opts.ConfigHash,
 		Policy:     func() *configs.Policy { return cmp.Or(n.PolicyInUse.Load(), &configs.Policy{}) },
 		Reached: func(stage adminapi.Stage) bool {

@@ -17,6 +17,7 @@ func notifyOptions(n *Node) notify.Options {
 	return notify.Options{
 		Config: n.opts.Notify, Node: n.opts.NodeID, Cluster: n.Cluster, Store: n.Store, Problems: n.problems.List,
 		Log: n.log, Metrics: n.Registry, Every: n.opts.NotifyEvery, Dial: n.opts.Host.Dial, Now: n.Cluster.Now,
+		Robot: n.robot.LastUsable,
 	}
 }
 

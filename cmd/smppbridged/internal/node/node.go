@@ -12,6 +12,7 @@
 //	cluster*.go, await.go         Raft and membership
 //	empty_start.go                what the operator learns when the node starts without data
 //	policy*.go, reload.go         loading and changing the policy
+//	restart_check.go              the warning of files that would stop the next start
 package node
 
 import (
@@ -40,6 +41,7 @@ import (
 	"smppbridge/bridge/unmatched"
 	"smppbridge/bridge/upstream"
 	"smppbridge/cluster"
+	"smppbridge/cmd/internal/nodefiles"
 	"smppbridge/cmd/internal/refusals"
 	"smppbridge/cmd/smppbridged/internal/access"
 	"smppbridge/cmd/smppbridged/internal/audit"
@@ -77,6 +79,8 @@ type Options struct {
 	Logins          map[string]*upstream.Credentials // credentials for SMPP routes, keyed by name
 	TencentKeys     map[string]*tencent.KeyFile      // credentials for Tencent routes, keyed by name
 	Policy          []byte                           // content of the policy file; see seedPolicy
+	PolicyFault     error                            // why a policy file that is not followed is unusable; see requirePolicy
+	RestartCheck    *nodefiles.RestartCheck          // nil without a configuration that can be read again
 	Inherited       []*os.File                       // sockets that systemd kept from the previous process
 	RegisterMetrics func(prometheus.Registerer)      // adds the metrics of the caller; may be nil
 	DefaultID       bool                             // lets a node_id in the data directory override NodeID
@@ -147,6 +151,7 @@ type Node struct {
 	problems   *problems.Monitor
 	fitness    *fitness.Monitor
 	notifier   *notify.Notifier
+	robot      *nodefiles.RobotFile
 	audit      *audit.Log
 
 	queues *aliyun.Queues
@@ -176,6 +181,7 @@ func newNode(opts Options) *Node {
 	n := &Node{
 		logLevel: level,
 		audit:    newAuditLog(opts),
+		robot:    &nodefiles.RobotFile{Config: opts.Notify},
 		opts:     opts,
 		log:      opts.Log,
 		Registry: prometheus.NewRegistry(),
@@ -186,6 +192,7 @@ func newNode(opts Options) *Node {
 		leaving:  make(chan struct{}),
 		left:     make(chan struct{}),
 	}
+	_, _ = n.robot.Read() // The caller has checked the file.
 	n.api.node = n
 	n.admin = adminListener{node: n, guard: access.NewGuard(opts.HTTP, n.starting, n.Registry)}
 	n.admin.guard.Audit = n.audit
@@ -210,6 +217,7 @@ func components(n *Node) []component {
 	return []component{
 		{"admin HTTP", n.startAdmin},
 		{"store", n.openStore},
+		{"policy", n.requirePolicy},
 		{"admin socket", n.admin.openSocket},
 		{"callback HTTP", n.reserveCallback},
 		{"SMPP", n.reserveSMPP},
@@ -229,6 +237,7 @@ func components(n *Node) []component {
 		{"SMPP", n.startSMPP},
 		{"drain", n.attachDrainer},
 		{"certificate expiry", n.watchExpiry},
+		{"restart check", n.startRestartCheck},
 		{"trace", n.startTracerAndUploads},
 		{"journal copies", n.startCopies},
 	}

@@ -8,11 +8,37 @@ import (
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/policytext"
 	"smppbridge/cmd/smppbridged/internal/policychange"
+	"smppbridge/configs"
 	"smppbridge/store"
 )
 
 // errPolicyRaced is returned when another policy version was committed first.
 var errPolicyRaced = errors.New("the policy was changed in the meantime")
+
+// ErrNoPolicy is returned by Start if the store has no policy that can replace an unusable policy file.
+var ErrNoPolicy = errors.New("neither the policy file nor a stored policy can be used")
+
+// requirePolicy lets a node start without its policy file only if it can use the stored policy. It runs
+// before the cluster port opens, so that a node that cannot send is never elected.
+func (n *Node) requirePolicy(ctx context.Context) error {
+	if n.opts.PolicyFault == nil {
+		return nil
+	}
+	stored := n.Store.Policy()
+	if stored.Version == 0 {
+		return ErrNoPolicy
+	}
+	p, err := configs.ParseStoredPolicy("policy", stored.Doc)
+	if err == nil {
+		err = n.opts.CheckPolicy(p)
+	}
+	if err != nil {
+		n.log.ErrorContext(ctx, "this node cannot use the stored policy", "version", stored.Version, "err", err)
+		return ErrNoPolicy
+	}
+	n.log.WarnContext(ctx, "the policy file is unusable; starting with the stored policy", "version", stored.Version, "err", n.opts.PolicyFault)
+	return nil
+}
 
 // seedPolicy applies the policy file at startup. See [policychange.Follower.Seed].
 func (n *Node) seedPolicy(ctx context.Context) error {

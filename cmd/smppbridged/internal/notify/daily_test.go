@@ -193,7 +193,7 @@ func TestPostKnowsWhetherItMayHaveArrived(t *testing.T) {
 		if err := os.WriteFile(file, []byte(url+"/robot/send?access_token="+token), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		if err := post(t.Context(), Options{Config: configs.Notify{URLFile: file}}, "text"); err == nil || errors.As(err, new(uncertainError)) != want {
+		if err := post(t.Context(), Options{Robot: robotIn(file)}, "text"); err == nil || errors.As(err, new(uncertainError)) != want {
 			t.Errorf("status %d: error = %#v, want uncertain = %t", status, err, want)
 		}
 	}

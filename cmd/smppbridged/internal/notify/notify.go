@@ -30,6 +30,7 @@ import (
 	"smppbridge/bridge/provider"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/alerts"
+	"smppbridge/cmd/internal/nodefiles"
 	"smppbridge/cmd/internal/wording"
 	"smppbridge/configs"
 	"smppbridge/store"
@@ -69,6 +70,7 @@ type Cluster interface {
 // Options configures a Notifier.
 type Options struct {
 	Config   configs.Notify
+	Robot    func() (nodefiles.Robot, error) // called for each post, so a new URL needs no restart
 	Node     string
 	Cluster  Cluster
 	Store    *store.Store
@@ -109,7 +111,7 @@ func heading(words *wording.Language, node string) string {
 	return "smppbridge · " + words.Text("frame.node", node)
 }
 
-// Test posts a test from any node. It uses only o.Config, o.Node, o.Dial and o.Now.
+// Test posts a test from any node. It uses only o.Config, o.Robot, o.Node, o.Dial and o.Now.
 func Test(ctx context.Context, o Options) error {
 	words := languageOf(o.Config)
 	return post(ctx, o, heading(words, o.Node)+"\n\n"+words.Text("notify.test"))

@@ -42,10 +42,9 @@ type signatureError struct{ error }
 
 func (e signatureError) Unwrap() error { return e.error }
 
-// post sends a text to the robot. It reads the robot's file each time, so a new URL needs no
-// restart. Its errors quote neither the URL nor the answer, which can repeat the URL.
+// post sends a text to the robot. Its errors quote neither the URL nor the answer, which can repeat the URL.
 func post(ctx context.Context, o Options, text string) error {
-	robot, err := nodefiles.NotifyRobot(o.Config)
+	robot, err := o.Robot()
 	if err != nil {
 		return err
 	}

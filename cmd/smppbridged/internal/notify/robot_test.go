@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"smppbridge/cluster/testdata/lowport"
+	"smppbridge/cmd/internal/nodefiles"
 	"smppbridge/cmd/internal/wording"
 	"smppbridge/configs"
 )
@@ -71,6 +72,10 @@ func strictRobot(w http.ResponseWriter, r *http.Request) {
 	fmt.Fprintf(w, `{%q:%d,"errmsg":%q}`, field, code, r.URL)
 }
 
+func robotIn(file string) func() (nodefiles.Robot, error) {
+	return (&nodefiles.RobotFile{Config: configs.Notify{URLFile: file}}).Read
+}
+
 func TestPost(t *testing.T) {
 	hanWord, englishWords := regexp.MustCompile(`\p{Han}{2}`), regexp.MustCompile(`[a-z]+ [a-z]+ [a-z]+`)
 	server := httptest.NewServer(http.HandlerFunc(strictRobot))
@@ -98,7 +103,7 @@ func TestPost(t *testing.T) {
 		if err := os.WriteFile(file, []byte(content), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		err := post(t.Context(), Options{Config: configs.Notify{URLFile: file}}, "smppbridge \"余额\" & <b>")
+		err := post(t.Context(), Options{Robot: robotIn(file)}, "smppbridge \"余额\" & <b>")
 		if got := fmt.Sprint(err); (err == nil) != (want == "") || !strings.Contains(got, want) || strings.Contains(got, "private") {
 			t.Errorf("file %q: error = %v; want %q and no secret", content, err, want)
 		}
@@ -144,7 +149,7 @@ func TestPostIsSignedAgainWithTheSystemClock(t *testing.T) {
 			t.Fatal(err)
 		}
 		now := func() time.Time { return time.Now().Add(tt.offset) }
-		err := post(t.Context(), Options{Config: configs.Notify{URLFile: file}, Now: now}, "smppbridge")
+		err := post(t.Context(), Options{Robot: robotIn(file), Now: now}, "smppbridge")
 		server.Close()
 		if got := requests.Load(); got != tt.requests || !strings.Contains(fmt.Sprint(err), tt.want) {
 			t.Errorf("%s: %d requests, error %v; want %d and %q", tt.name, got, err, tt.requests, tt.want)
