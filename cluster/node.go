@@ -60,9 +60,9 @@ type Node struct {
 	diskFree   atomic.Int64
 	diskYields atomic.Uint64
 
-	testingDisk    atomic.Bool   // whether answerDiskDelay is running
-	yieldedForDisk atomic.Bool   // whether this node has handed over to a faster disk within diskHandoverPause
-	deposed        chan struct{} // makes watchLeadership check isDeposedButBlocked (capacity 1)
+	testingDisk   atomic.Bool   // whether answerDiskDelay is running
+	diskHandovers atomic.Int32  // this node's handovers to a faster disk; reset diskHandoverPause after the last one
+	deposed       chan struct{} // makes watchLeadership check isDeposedButBlocked (capacity 1)
 
 	*membership
 }

@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
 	"time"
 
@@ -23,7 +24,7 @@ const (
 	slowDiskDelay     = 250 * time.Millisecond // the least delay of a slow node
 	diskTestTimeout   = time.Second            // how long the leader waits for the voters' tests
 	fasterDiskFactor  = 4                      // a faster voter's delay is below the leader's by more than this factor
-	diskHandoverPause = 10 * time.Minute       // the least time between two such handovers of one node
+	diskHandoverPause = 10 * time.Minute       // the least time between two such handovers of a node that can still send
 
 	// A leader with one of these delays cannot commit a Begin in time, and sends nothing.
 	unusableSyncTime = 500 * time.Millisecond
@@ -57,31 +58,36 @@ func (n *Node) isSlow() bool { return n.diskDelay() >= slowDiskDelay }
 func (n *Node) guardDiskDelay(ctx context.Context) {
 	var slowFor time.Duration    // the sum of the intervals of consecutive slow checks
 	var previous raftlog.Figures // at the previous slow check
+	var lastHandover time.Time
 	for pause(ctx, n.cfg.PulseInterval) {
+		if time.Since(lastHandover) >= diskHandoverPause {
+			n.diskHandovers.Store(0)
+		}
 		r := n.lead.current()
 		if r == nil || !n.isSlow() {
 			slowFor = 0
 			continue
 		}
 		slowFor += n.cfg.PulseInterval
-		if slowFor <= stuckAfter {
+		// slowFor also grows during the pause, so that a second freeze ends as quickly as the first.
+		isPaused := n.diskHandovers.Load() > 0 && !n.declinesLeadership()
+		if slowFor <= stuckAfter || isPaused {
 			previous = n.wal.Figures()
 			continue
 		}
 		slowFor = 0
 		if n.yieldToFasterDisk(ctx, r, previous) {
-			n.yieldedForDisk.Store(true)
-			pause(ctx, diskHandoverPause)
-			n.yieldedForDisk.Store(false)
+			n.diskHandovers.Add(1)
+			lastHandover = time.Now()
 		}
 	}
 }
 
-// declinesLeadership reports whether this node refuses a transfer to itself. It could neither send
-// nor hand over again, so the leader must try another voter.
+// declinesLeadership reports whether this node refuses a transfer to itself. It has recently handed
+// over and could not send now, so the leader must try another voter.
 func (n *Node) declinesLeadership() bool {
 	cannotSend := n.wal.Figures().SyncTime >= unusableSyncTime || n.oldestWrite() >= unusableWrite
-	return cannotSend && n.yieldedForDisk.Load()
+	return cannotSend && n.diskHandovers.Load() > 0
 }
 
 // yieldToFasterDisk hands the term r over if the faster voters can commit without this node. It
@@ -107,7 +113,10 @@ func (n *Node) yieldToFasterDisk(ctx context.Context, r *leaderTerm, since raftl
 		return false
 	}
 	n.log.Warn("handing over leadership because this node's disk is slow", "node", n.cfg.NodeID, "delay", own.Round(time.Millisecond))
-	for _, id := range faster {
+	// Each handover starts with another voter. Otherwise two nodes whose disks stall in turn would
+	// pass the leadership back and forth.
+	first := int(n.diskHandovers.Load()) % len(faster)
+	for _, id := range slices.Concat(faster[first:], faster[:first]) {
 		err := n.yieldTo(r, id)
 		// Raft reports a timeout if this node cannot store the successor's term in time.
 		if n.raft.State() != raft.Leader {

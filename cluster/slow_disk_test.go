@@ -302,33 +302,96 @@ func TestSlowLeaderStays(t *testing.T) {
 func TestSlowLeaderHandsOverOnceInTenMinutes(t *testing.T) {
 	faketime.Test(t, func(t *testing.T) {
 		s := newDiskSite(t, 3)
-		freezeLeader := func(d time.Duration) {
-			s.disks[0].slow(hangs)
-			proposed(t, s.Node(0))
-			time.Sleep(d)
+		slowDownLeader := func() {
+			s.disks[0].slow(300 * time.Millisecond)
+			s.writeFor(15 * time.Second)
 			s.disks[0].slow(0)
 		}
 		began := time.Now()
-		freezeLeader(10 * time.Second)
-		s.LeaderOf(0, 1, 2)
-		handTo(t, s.Node(1), "n1")
-		s.LeaderOf(0, 1, 2)
+		slowDownLeader()
+		s.handBack()
 		if !testing.Short() {
 			time.Sleep(time.Until(began.Add(9*time.Minute + 40*time.Second)))
 		}
-		freezeLeader(15 * time.Second)
+		slowDownLeader()
 		if got := s.elections(); got != 2 {
 			t.Fatalf("%d elections within ten minutes, want 2", got)
 		}
 		if testing.Short() {
 			return
 		}
-		time.Sleep(15 * time.Second)
-		freezeLeader(10 * time.Second)
-		if got := s.elections(); got != 3 {
-			t.Errorf("%d elections after ten minutes, want 3", got)
+		time.Sleep(20 * time.Second)
+		slowDownLeader()
+		if got := s.elections(); got != 3 || !s.Node(1).IsLeader() {
+			t.Errorf("%d elections after ten minutes, and %s leads; want 3, and n2 as after a first handover", got, s.Node(1).LeaderID())
 		}
 	})
+}
+
+// writeFor proposes empty commands for the duration d.
+func (s *diskSite) writeFor(d time.Duration) {
+	ctx, cancel := context.WithTimeout(s.ctx, d)
+	defer cancel()
+	for ctx.Err() == nil {
+		_, _ = s.Node(2).Propose(ctx, &store.Close{}) // A handover can make it fail.
+		time.Sleep(100 * time.Millisecond)
+	}
+}
+
+// freeze makes a node's disk hang for 10 s, and then lets the node catch up.
+func (s *diskSite) freeze(node int) {
+	s.disks[node].slow(hangs)
+	s.writeFor(10 * time.Second)
+	s.disks[node].slow(0)
+	s.writeFor(4 * time.Second)
+}
+
+// handBack makes n1 the leader of three nodes again.
+func (s *diskSite) handBack() {
+	handTo(s.t, s.Node(s.LeaderOf(0, 1, 2)), "n1")
+	s.LeaderOf(0, 1, 2)
+}
+
+func TestEachFreezeOfALeaderEndsInAHandover(t *testing.T) {
+	faketime.Test(t, func(t *testing.T) {
+		s := newDiskSite(t, 3)
+		client := s.startClient(2)
+		leader := 0
+		for i, want := range []string{"n2", "n1", "n3", "n1", "n2"} {
+			s.freeze(leader)
+			leader = s.LeaderOf(0, 1, 2)
+			if got := s.Node(leader).ID(); got != want {
+				t.Fatalf("%s leads after freeze %d, want %s", got, i+1, want)
+			}
+		}
+		if longest := time.Duration(client.longest.Load()); longest > 6800*time.Millisecond {
+			t.Errorf("a message waited %v, want at most 6.8s", longest)
+		}
+	})
+}
+
+func TestPauseHoldsUnlessTheLeaderCannotSend(t *testing.T) {
+	for name, tt := range map[string]struct {
+		sync, lasts time.Duration
+		stays       bool
+	}{
+		"a short freeze": {hangs, 4 * time.Second, true},
+		"0.4 s per sync": {400 * time.Millisecond, 20 * time.Second, true},
+		"0.6 s per sync": {600 * time.Millisecond, 20 * time.Second, false},
+	} {
+		faketime.Run(t, name, func(t *testing.T) {
+			s := newDiskSite(t, 3)
+			s.freeze(0)
+			s.handBack()
+			s.disks[0].slow(tt.sync)
+			s.writeFor(tt.lasts)
+			s.disks[0].slow(0)
+			s.writeFor(3 * time.Second)
+			if got := s.Node(0).IsLeader(); got != tt.stays {
+				t.Errorf("n1: IsLeader = %v, want %v", got, tt.stays)
+			}
+		})
+	}
 }
 
 func TestFormerLeaderTakesOverOnlyIfItCanSend(t *testing.T) {
