@@ -60,6 +60,7 @@ func NewAcceptor(o Options) *Acceptor {
 	a.onRefusal, a.tracer = o.OnRefusal, o.Tracer
 	a.batcher = newBatcher(a, o.QueueOctets, o.Registerer)
 	a.acks = newAcks(a, o.Registerer)
+	a.node.Cluster.Answer(subjectAcks, a.acks.answerFollower)
 	return a
 }
 

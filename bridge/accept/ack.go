@@ -48,8 +48,8 @@ const (
 type acks struct {
 	acceptor *Acceptor
 	metrics  *ackMetrics
-	wake     chan struct{} // signals new entries in acks.fresh
-	proposed chan struct{} // signals that proposeEmpty has returned
+	wake     chan struct{}  // signals new entries in acks.fresh
+	resolved chan decisions // receives the result of each call of resolve
 	running  sync.WaitGroup
 
 	mu      sync.Mutex
@@ -58,8 +58,8 @@ type acks struct {
 
 	// Only the goroutine that executes acks.run uses these fields.
 	waiting   []waiter
-	proposing bool      // proposeEmpty is running
-	proposeAt time.Time // earliest time of the next proposeEmpty
+	resolving bool      // the result of resolve is outstanding
+	resolveAt time.Time // earliest time of the next call of resolve
 }
 
 // A waiter is an accepted submission that has no response yet.
@@ -74,7 +74,7 @@ func newAcks(a *Acceptor, reg prometheus.Registerer) *acks {
 		acceptor: a,
 		metrics:  newAckMetrics(reg),
 		wake:     make(chan struct{}, 1),
-		proposed: make(chan struct{}, 1),
+		resolved: make(chan decisions, 1),
 	}
 }
 
@@ -104,17 +104,18 @@ func (a *acks) run(ctx context.Context) error {
 	for {
 		timer.Reset(a.advanceClock(ctx))
 		all := true
+		var fromLeader decisions
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
 		case <-a.wake:
 			all = false // only new submissions need a check
 		case <-changed:
-		case <-a.proposed:
-			a.proposing = false
+		case fromLeader = <-a.resolved:
+			a.resolving = false
 		case <-timer.C:
 		}
-		if rest := a.round(all); rest > 0 && !state.Sleep(ctx, rest) {
+		if rest := a.round(all, fromLeader); rest > 0 && !state.Sleep(ctx, rest) {
 			return ctx.Err()
 		}
 	}
@@ -123,16 +124,16 @@ func (a *acks) run(ctx context.Context) error {
 // round responds to the submissions whose result is known. If the parameter "all" is false,
 // only new submissions are checked. Checking thousands of submissions takes milliseconds. So
 // round returns a time for the caller to sleep, which leaves CPU time to other goroutines.
-func (a *acks) round(all bool) time.Duration {
+func (a *acks) round(all bool, fromLeader decisions) time.Duration {
 	began := time.Now()
 	if all {
-		a.waiting = a.answerDecided(a.waiting)
+		a.waiting = a.answerDecided(a.waiting, fromLeader)
 	}
 	a.mu.Lock()
 	fresh := a.fresh
 	a.fresh = nil
 	a.mu.Unlock()
-	a.waiting = append(a.waiting, a.answerDecided(fresh)...)
+	a.waiting = append(a.waiting, a.answerDecided(fresh, fromLeader)...)
 	if took := time.Since(began); all && took > time.Millisecond {
 		return min(ackSleepFactor*took, maxAckSleep)
 	}
@@ -141,64 +142,72 @@ func (a *acks) round(all bool) time.Duration {
 
 // answerDecided responds to the submissions whose result is known. It filters the slice in
 // place and returns the remaining submissions.
-func (a *acks) answerDecided(list []waiter) []waiter {
+func (a *acks) answerDecided(list []waiter, fromLeader decisions) []waiter {
 	// Read the clock first. The message states read below are then at least as recent as this
 	// clock value.
 	clock := a.acceptor.node.Store.Clock()
 	rest := list[:0]
 	for i := range list {
 		w := &list[i]
-		what, errCode := a.decide(w, clock)
+		d := a.decide(w, clock)
+		if d.Ack == ackPending {
+			d = fromLeader[w.number]
+		}
 		// Use this submit's own deadline. For a duplicate submit, w.answerBy is the deadline of
 		// the original message.
 		deadline := store.FromMillis(w.sub.message.AnswerBy)
-		if what != ackRefused && a.acceptor.node.Now().Sub(deadline) >= state.AcceptTimeout {
+		if d.Ack != ackRefused && a.acceptor.node.Now().Sub(deadline) >= state.AcceptTimeout {
 			// It is too late to respond with ESME_ROK. Another node may already have delivered
 			// the receipt, and a response must not follow its receipt.
-			what = ackUnsettled
+			d.Ack = ackUnsettled
 		}
-		if what == ackPending {
+		if d.Ack == ackPending {
 			rest = append(rest, *w)
 			continue
 		}
-		a.answer(w, what, errCode)
+		a.answer(w, d.Ack, d.ErrCode)
 	}
 	clear(list[len(rest):])
 	return rest
 }
 
-// decide chooses the response to a submission, given the store's clock. errCode is the
-// message's error code, in the format of a receipt's "err" field. An expired message always
+// A decision is the chosen response to a submission.
+type decision struct {
+	Ack     ack    `json:"ack"`
+	ErrCode string `json:"err"` // the message's error code, in the format of a receipt's "err" field
+}
+
+// decide chooses the response to a submission, given the store's clock. An expired message always
 // gets policy.ErrCodeExpired, even if a send attempt failed with another error.
-func (a *acks) decide(w *waiter, clock int64) (what ack, errCode string) {
+func (a *acks) decide(w *waiter, clock int64) decision {
 	if w.number > a.acceptor.node.Store.LastNumber() {
-		return ackPending, "" // the message has not reached this node's store yet
+		return decision{Ack: ackPending} // the message has not reached this node's store yet
 	}
 	m, st, err := a.acceptor.node.Store.Lookup(w.number)
 	switch {
 	case errors.Is(err, store.ErrNotFound): // the message was purged, so its final state is unknown
-		return ackUnsettled, ""
+		return decision{Ack: ackUnsettled}
 	case err != nil:
 		a.acceptor.node.Log.Error("cannot read a message whose submit_sm_resp is pending", "message_id", w.number.String(), "err", err)
-		return ackPending, ""
+		return decision{Ack: ackPending}
 	}
 	w.answerBy = store.FromMillis(m.AnswerBy)
 	if st.Ending == store.EndExpired {
-		return ackOf(&m, &st, clock), policy.ErrCodeExpired
+		return decision{ackOf(&m, &st, clock), policy.ErrCodeExpired}
 	}
-	return ackOf(&m, &st, clock), st.Err
+	return decision{ackOf(&m, &st, clock), st.Err}
 }
 
-// An ack is a kind of response to a submission.
+// An ack is a kind of response to a submission. Nodes exchange these numbers, so never change one.
 type ack uint8
 
 const (
-	ackPending   ack = iota // no answer yet
-	ackSent                 // ESME_ROK: the API has accepted the message
-	ackEnded                // ESME_ROK: the message has a final state, which the receipt reports
-	ackTimedOut             // ESME_ROK: AnswerBy has passed, and the receipt will report the final state
-	ackRefused              // error response
-	ackUnsettled            // no response: the outcome is unknown, so the session is closed
+	ackPending   ack = 0 // no answer yet
+	ackSent      ack = 1 // ESME_ROK: the API has accepted the message
+	ackEnded     ack = 2 // ESME_ROK: the message has a final state, which the receipt reports
+	ackTimedOut  ack = 3 // ESME_ROK: AnswerBy has passed, and the receipt will report the final state
+	ackRefused   ack = 4 // error response
+	ackUnsettled ack = 5 // no response: the outcome is unknown, so the session is closed
 )
 
 // ackOf chooses the response for a message, given the store's clock.
@@ -267,11 +276,24 @@ func (a *acks) advanceClock(ctx context.Context) time.Duration {
 	if left := first.Sub(now); left > 0 {
 		return left
 	}
-	if !a.proposing && !now.Before(a.proposeAt) {
-		a.proposing, a.proposeAt = true, now.Add(advanceEvery)
-		a.running.Go(func() { a.proposeEmpty(ctx) })
+	if !a.resolving && !now.Before(a.resolveAt) {
+		a.resolving = true
+		a.resolveAt = now.Add(advanceEvery)
+		overdue := a.overdue(now)
+		a.running.Go(func() { a.resolved <- a.resolve(ctx, overdue) })
 	}
 	return advanceEvery
+}
+
+// resolve advances the store's clock, and then returns the leader's decisions for the overdue
+// messages. After an error it returns nil, and advanceClock retries.
+func (a *acks) resolve(ctx context.Context, overdue []store.Number) decisions {
+	a.proposeEmpty(ctx)
+	decided, err := a.askLeader(ctx, overdue)
+	if err != nil {
+		a.acceptor.node.Log.DebugContext(ctx, "cannot ask the leader about delayed responses", "err", err)
+	}
+	return decided
 }
 
 // proposeEmpty commits a no-op command. If the commit fails, advanceClock retries it.
@@ -281,7 +303,6 @@ func (a *acks) proposeEmpty(ctx context.Context) {
 	if _, err := a.acceptor.node.Cluster.Propose(ctx, &store.Close{}); err != nil && ctx.Err() == nil {
 		a.acceptor.node.Log.DebugContext(ctx, "cannot advance the state's clock", "err", err)
 	}
-	state.Signal(a.proposed)
 }
 
 // stop responds to the submissions whose result is known, and closes the sessions of the
@@ -291,7 +312,7 @@ func (a *acks) stop() {
 	a.mu.Lock()
 	a.stopped = true
 	a.mu.Unlock()
-	a.round(true)
+	a.round(true, nil)
 	for i := range a.waiting {
 		a.metrics.answered(ackUnsettled, 0)
 		a.waiting[i].sub.session.Close(session.ErrStopping)

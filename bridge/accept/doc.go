@@ -21,6 +21,7 @@
 //	answer.go      writes the responses
 //	refuse.go      writes an error response, and reports the refusal with its reason
 //	ack.go         delays the response until the API has answered, for accounts with "ack: submitted"
+//	ack_leader.go  asks the leader for that answer if this node's store lags
 //
 // multi.go turns each destination of a submit_multi into a separate message. metrics.go counts
 // the responses. parts.go informs the store when a part of a long message is refused. keep.go accepts
@@ -51,7 +52,7 @@
 //   - A submission waits up to 8 s for its commit (state.AcceptTimeout). Then it is refused, or
 //     its session is closed.
 //   - With "ack: submitted", the response also waits for the API's answer. The account's
-//     ack_within setting limits this wait.
+//     ack_within setting limits this wait. A node whose store lags needs 1 s more.
 //   - On a follower, the response to a duplicate waits until the node has applied the original
 //     message. This wait is limited to 2 s.
 //   - At most two groups are in flight. While one group is in flight, a small group waits up to

@@ -124,6 +124,17 @@ func (s *fleetCluster) InTouch() bool {
 	return s.aliveLocked() && time.Since(s.m.touched) < reapAfter/3
 }
 
+// LeaderID implements the optional interface leaderLocator of package accept.
+func (s *fleetCluster) LeaderID() string {
+	f := s.m.f
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if f.leader == nil || s.m.cutOff {
+		return ""
+	}
+	return f.leader.id
+}
+
 // Ask implements Cluster.
 func (s *fleetCluster) Ask(ctx context.Context, node, subject string, request []byte) ([]byte, error) {
 	f := s.m.f

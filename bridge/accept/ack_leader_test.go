@@ -1,0 +1,23 @@
+package accept
+
+import (
+	"testing"
+	"time"
+
+	"smppbridge/cluster"
+	"smppbridge/store"
+)
+
+// This check is in a test, because the bridge must not import package cluster.
+var _ leaderLocator = (*cluster.Node)(nil)
+
+func TestOneRequestHasTheFirst4096OverdueMessages(t *testing.T) {
+	now := time.Now()
+	a := &acks{waiting: []waiter{{number: 1, answerBy: now.Add(-999 * time.Millisecond)}}}
+	for n := range store.Number(5000) {
+		a.waiting = append(a.waiting, waiter{number: n + 2, answerBy: now.Add(-time.Second)})
+	}
+	if got := a.overdue(now); len(got) != 4096 || got[0] != 2 {
+		t.Errorf("got %d messages, starting with %v; want 4096, starting with message 2", len(got), got[:min(1, len(got))])
+	}
+}
