@@ -26,7 +26,7 @@ func (r *Registry) Bind(ctx context.Context, s *smpp.Session, req *smpp.Bind) (s
 		if cmpp == nil {
 			hash = r.notePassword(acct, req.Password)
 		}
-		err = r.add(ctx, acct, s, Client{peer.Addr, req.SystemType, req.Type == smpp.Transceiver}, hash)
+		err = r.add(ctx, acct, s, Client{peer.Addr, req.SystemType, req.Type == smpp.Transceiver}, req.Password, hash)
 	}
 	switch {
 	case req.SystemType == TestSystemType: // An operator's test says nothing about the client.
@@ -191,7 +191,7 @@ func (r *Registry) checkCached(from source, a attempt, locked error) error {
 }
 
 // add records the bind of s and adds s to the sessions of this node.
-func (r *Registry) add(ctx context.Context, acct *policy.Account, s *smpp.Session, client Client, passwordHash string) error {
+func (r *Registry) add(ctx context.Context, acct *policy.Account, s *smpp.Session, client Client, password, passwordHash string) error {
 	sess := &Session{Session: s, Account: acct.SystemID, Client: client, bindLock: make(chan struct{}, 1), released: make(chan struct{})}
 	r.fitVersion(acct, sess)
 	sess.boundAt, sess.passwordHash = r.node.Clock().UnixMilli(), passwordHash
@@ -199,11 +199,31 @@ func (r *Registry) add(ctx context.Context, acct *policy.Account, s *smpp.Sessio
 		return fmt.Errorf("open bind: %w", err)
 	}
 	r.sessions.Store(s.ID(), sess)
+	// Check after Store, so that an operator who revokes the password later finds the session.
+	if !r.isStillAuthentic(sess, password) {
+		r.Closed(s)
+		// The policy may only have a new hash of the same password, and some clients never retry
+		// after ESME_RINVPASWD.
+		return &smpp.StatusError{Status: smpp.StatusSysErr, Err: policy.RefusedPassword}
+	}
 	if s.CanReceive() {
 		r.receivers.Join(sess)
 	}
 	r.recheck(sess) // the policy may have changed after r.authenticate
 	return nil
+}
+
+// isStillAuthentic reports whether the verified password or CMPP secret of a bind in progress is
+// still valid. It does not run argon2id.
+func (r *Registry) isStillAuthentic(s *Session, password string) bool {
+	acct := r.policy.Load().Accounts[s.Account]
+	if acct == nil {
+		return false
+	}
+	if conn := layer.Of(s.Session); conn != nil {
+		return r.hasSecret(acct, conn)
+	}
+	return r.passwords.known(acct.PasswordHash, password) || r.passwords.known(acct.OldPasswordHash, password)
 }
 
 // fitVersion decides whether s gets the restrictions of SMPP 3.3, such as short message ids.

@@ -54,3 +54,42 @@ func TestOldPasswordWorksUntilItIsRemoved(t *testing.T) {
 		r.wantRequest(rigPassword, nil)
 	})
 }
+
+func TestBindInProgressEndsWithItsPassword(t *testing.T) {
+	const other = "$argon2id$v=19$m=8,t=1,p=1$AAAAAAAAAAAAAAAAAAAAAA$AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA"
+	tests := []struct {
+		name, account string // USED is the hash that the bind has matched, and HASH a new one of its password
+		want, retry   smpp.Status
+	}{
+		{"unchanged", `any, password_hash: "USED"`, smpp.StatusOK, smpp.StatusOK},
+		{"now the old password", `any, password_hash: "OTHER", old_password_hash: "USED"`, smpp.StatusOK, smpp.StatusOK},
+		{"revoked", `any, password_hash: "OTHER"`, smpp.StatusSysErr, smpp.StatusInvPaswd},
+		{"hashed again", `any, password_hash: "HASH"`, smpp.StatusSysErr, smpp.StatusOK},
+		{"account removed", `renamed, password_hash: "USED"`, smpp.StatusSysErr, smpp.StatusInvSysID},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			inRig(t, func(t *testing.T, r *rig) {
+				passed, open := r.gate()
+				r.hold(passed)
+				status := make(chan smpp.Status, 1)
+				go func() { status <- r.bindFrom("192.0.2.1", "any", rigPassword) }()
+				pass(0)
+				hashes := strings.NewReplacer("USED", r.policy.Load().Accounts["any"].PasswordHash, "OTHER", other)
+				r.putPolicy(strings.Replace(rigPolicy, `any, password_hash: "HASH"`, hashes.Replace(tt.account), 1))
+				pass(0)
+				open()
+				if got := <-status; got != tt.want {
+					t.Errorf("the bind got %v, want %v", got, tt.want)
+				}
+				pass(0)
+				if sessions, records := len(r.All()), len(r.node.Store.AllBinds()); sessions+records > 0 {
+					t.Errorf("%d sessions and %d bind records remain, want none", sessions, records)
+				}
+				if got := r.bindFrom("192.0.2.1", "any", rigPassword); got != tt.retry {
+					t.Errorf("the retry got %v, want %v", got, tt.retry)
+				}
+			})
+		})
+	}
+}
