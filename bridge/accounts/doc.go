@@ -10,4 +10,5 @@
 //	nodes.go     answers queries about this node's sessions and problems
 //	messages.go  counts an account's messages in the journal
 //	findings.go  describes an account's problems in sentences
+//	unbind.go    disconnects an account's sessions on all nodes
 package accounts

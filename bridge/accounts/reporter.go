@@ -30,7 +30,7 @@ type Options struct {
 	Journal  *journal.Journal // nil if the journal is disabled
 }
 
-// A Reporter describes the cluster's ESME accounts and their binds. It works even while the
+// A Reporter describes the cluster's ESME accounts and their binds. Its reports work even while the
 // cluster has no leader.
 type Reporter struct {
 	opts     Options
@@ -38,6 +38,7 @@ type Reporter struct {
 	problems *gather.List[string, Problem]
 
 	passwordUses *gather.List[string, passwordUse]
+	unbinds      *gather.List[string, unbindCount]
 }
 
 // NewReporter returns a Reporter and registers its handlers for queries from other nodes.
@@ -46,6 +47,7 @@ func NewReporter(o Options) *Reporter {
 	r.binds = gather.NewList(o.Nodes, "binds", r.localBinds)
 	r.problems = gather.NewList(o.Nodes, "problems", r.localProblems)
 	r.passwordUses = gather.NewList(o.Nodes, "old-password", r.localPasswordUses)
+	r.unbinds = gather.NewList(o.Nodes, "unbind", r.localUnbind)
 	return r
 }
 

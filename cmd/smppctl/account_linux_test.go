@@ -9,6 +9,8 @@ import (
 	"testing"
 
 	"smppbridge/cmd/smppctl/internal/sendcmd"
+	"smppbridge/smpp"
+	"smppbridge/smpp/smpptest"
 )
 
 func TestAccountsAndTemplatesChangeWithoutAFile(t *testing.T) {
@@ -72,6 +74,33 @@ func TestAccountsAndTemplatesChangeWithoutAFile(t *testing.T) {
 	expect("old-secret\n", "account add 901234 --protocol cmpp --secret --from 127.0.0.1", `^901234 is added, with the secret that you entered.*Src_Id`)
 	expect("", "account add 901235 --protocol cmpp", `^901235: secret \w{12} `)
 	expect("", "account password 901235", `ERROR .*smppctl key cmpp 901235`)
+}
+
+func TestAccountUnbindEndsALeak(t *testing.T) {
+	t.Parallel()
+	n := startDevNode(t)
+	client := smpptest.Dial(t, n.addrs["SMPP"])
+	client.MustBind(smpp.Transceiver, "test", "secret")
+	advises := func(account string, run func(string) string) bool {
+		n.run("account password " + account)
+		return strings.Contains(run("account password --finish --yes "+account), "smppctl account unbind "+account)
+	}
+	onTerminal := func(line string) string { return n.onTerminal(line) }
+	if !advises("test", onTerminal) {
+		t.Error("--finish does not name the command on a terminal")
+	}
+	if advises("test", n.runWithNotes) {
+		t.Error("--finish names the command in a pipe")
+	}
+	if advises("bank", onTerminal) {
+		t.Error("--finish names the command for an account without sessions")
+	}
+
+	wantParts(t, n.run("account unbind test"), "Disconnecting 1 session of test", "can bind again")
+	client.Expect(smpp.UnbindID)
+	wantParts(t, n.run("account unbind bank --lang zh"), "0 个会话")
+	_, err := runCommand(t, "", "account", "unbind", "crm", "--lang", "zh", "--http", n.addrs["HTTP"])
+	wantParts(t, fmt.Sprint(err), "策略中没有账号 crm")
 }
 
 func TestSettingsComplete(t *testing.T) {

@@ -98,6 +98,9 @@ var (
 		Summary: "Disable the keys of an account"})
 	SetCMPPSecret = define[CMPPSecret, AccountKey](Spec{Pattern: "PUT /v1/accounts/{id}/cmpp-secret", ID: "setCMPPSecret", Role: Admin,
 		Summary: "Set the secret of a CMPP account"})
+	UnbindAccount = define[Empty, Unbound](Spec{Pattern: "POST /v1/accounts/{id}/unbind", ID: "unbindAccount", Role: Operate, Timeout: time.Minute,
+		Limited: AccountInPath, Answers: map[int]any{404: EditRefusal{}, 502: EditRefusal{}},
+		Summary: "Disconnect an account's SMPP and CMPP sessions on all nodes. Clients with a valid password can bind again."})
 	ListBinds = define[Empty, accounts.Binds](Spec{Pattern: "GET /v1/binds", ID: "listBinds", Role: View,
 		Limited: Filtered, Query: "account", Summary: "List the binds on all nodes"})
 	ListUnmatchedTexts = define[Empty, UnmatchedTexts](Spec{Pattern: "GET /v1/unmatched", ID: "listUnmatchedTexts", Role: Admin, Audit: Each, Timeout: time.Minute,

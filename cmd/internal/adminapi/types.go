@@ -205,3 +205,8 @@ type TraceRequest struct {
 
 	AnySystemID bool `json:"any_system_id,omitempty"` // accept a SystemID that is not in the policy
 }
+
+// Unbound is the response to POST /v1/accounts/{id}/unbind.
+type Unbound struct {
+	Sessions int `json:"sessions"` // the number of sessions that are closing
+}

@@ -95,7 +95,12 @@
 'Additional Commands:': '其他命令：'
 
 # account and accounts
-'List, add, change or remove accounts': '查看、添加、修改或删除账号'
+'List, add, change, disconnect or remove accounts': '查看、添加、修改、删除账号，或断开其连接'
+'Disconnect an account''s sessions on all nodes': '断开账号在所有节点上的连接'
+'Disconnect an account''s SMPP and CMPP sessions on all nodes. Pending submits get their responses, queued messages are still sent, and receipts wait for the next bind.': |-
+  断开账号在所有节点上的 SMPP 和 CMPP 连接。
+  处理中的提交仍会得到应答，排队中的短信照常发送，回执留待下次绑定后推送。
+'Clients with a valid password can bind again, so revoke a leaked password first.': '持有有效密码的客户端可以重新连接，因此密码泄露时请先停用该密码。'
 'Add an account, and print its password once': '添加账号，密码仅显示一次'
 'The same as "smppctl accounts"': '同 smppctl accounts'
 'Change an account''s password without an outage': '更换账号密码，业务不中断'

@@ -28,6 +28,7 @@ audit.action.POST policy/edit: ["Edit the policy in force", "编辑当前策略"
 audit.action.POST accounts: ["Add an account", "添加账号"]
 audit.action.POST accounts/{id}/settings: ["Change an account", "修改账号设置"]
 audit.action.POST accounts/{id}/password: ["Change an account's password", "更换账号密码"]
+audit.action.POST accounts/{id}/unbind: ["Disconnect an account", "断开账号的连接"]
 audit.action.POST accounts/{id}/test: ["Send a test", "发送测试短信"]
 audit.action.POST templates: ["Add a template", "添加模板"]
 audit.action.POST templates/{code}/remove: ["Remove a template", "删除模板"]

@@ -113,6 +113,8 @@ edit.old_node: ["This node cannot do that yet. Upgrade it, or use smppctl policy
 edit.new_password: ["New password: {1} (shown only now).", "新密码：{1}（仅显示这一次）。"]
 edit.old_works: ["The old one works until you run: smppctl account password {1} --finish", "旧密码仍然有效，停用请运行：smppctl account password {1} --finish"]
 edit.old_ended: ["The old password of {1} no longer works.", "{1} 的旧密码已停用。"]
+edit.still_bound: ["Sessions that were bound with the old password can still send. If it has leaked, run: smppctl account unbind {1}", "已用旧密码绑定的会话仍可发送短信。如果旧密码已泄露，请运行：smppctl account unbind {1}"]
+edit.unbind_unconfirmed: ["Account {1} may still be connected to these nodes, which did not confirm: {2}. Any other nodes are closing its sessions. Retry when the nodes are healthy. If one runs an older release, upgrade or restart it instead.", "以下节点未确认，账号 {1} 在这些节点上可能仍有连接：{2}。其余节点正在断开该账号的会话。请在节点恢复正常后重试；如果节点版本较旧，请改为升级或重启该节点。"]
 edit.old_sessions: ["{1} sessions still use the old password. They stay bound, but cannot bind again with it.", "仍有 {1} 个会话使用旧密码。停用后它们不会被断开，但无法再用旧密码重新连接。"]
 edit.old_sessions.one: ["1 session still uses the old password. It stays bound, but cannot bind again with it.", "仍有 1 个会话使用旧密码。停用后它不会被断开，但无法再用旧密码重新连接。"]
 edit.finish_anyway: ["End the old password now?", "现在停用旧密码吗？"]

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"net/http"
 	"strconv"
+	"strings"
 
 	"smppbridge/bridge"
 	"smppbridge/bridge/accountkey"
@@ -52,6 +53,23 @@ func (s *Server) binds(r request, _ empty) (accounts.Binds, error) {
 	binds, err := s.Accounts.Binds(r.Context(), r.Query("account"))
 	binds.Binds = own(r, binds.Binds, func(b accounts.Bind) string { return b.Account })
 	return binds, adminapi.WithStatus(http.StatusNotFound, err)
+}
+
+func (s *Server) unbindAccount(r request, _ empty) (adminapi.Unbound, error) {
+	id := r.PathValue("id")
+	if s.accountNamed(id) == nil {
+		return adminapi.Unbound{}, policychange.Refuse(http.StatusNotFound, "", "no_account", id)
+	}
+	sessions, unconfirmed := s.Accounts.Unbind(r.Context(), id)
+	if len(unconfirmed) == 0 {
+		return adminapi.Unbound{Sessions: sessions}, nil
+	}
+	var nodes []string
+	for _, u := range unconfirmed {
+		s.Log.WarnContext(r.Context(), "unbind not confirmed", "system_id", id, "member", u.Node, "err", u.Error)
+		nodes = append(nodes, u.Node)
+	}
+	return adminapi.Unbound{}, policychange.Refuse(http.StatusBadGateway, "", "unbind_unconfirmed", id, strings.Join(nodes, ", "))
 }
 
 // createKey creates a key that signs webhooks and requests to the HTTP API.

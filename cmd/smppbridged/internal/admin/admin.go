@@ -166,6 +166,7 @@ func (s *Server) Routes() *http.ServeMux {
 	handle(m, adminapi.CreateAccountKey, s.createKey)
 	handle(m, adminapi.DisableAccountKeys, s.disableKeys)
 	handle(m, adminapi.SetCMPPSecret, s.setCMPPSecret)
+	handle(m, adminapi.UnbindAccount, s.unbindAccount)
 	handle(m, adminapi.ListBinds, s.binds)
 	handle(m, adminapi.ListUnmatchedTexts, s.unmatched)
 	handle(m, adminapi.ListUploads, s.uploads)

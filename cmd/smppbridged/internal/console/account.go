@@ -30,6 +30,7 @@ type accountView struct {
 	Prefixes       []pausedPrefix
 	PauseError     error
 	Cancel, Record panel
+	Unbind         panel
 	Recording      *smpptrace.Status
 
 	MayChangePassword bool
@@ -80,6 +81,7 @@ func accountPage(r *request) error {
 	v.Traffic.Others = v.otherReasons(r)
 	v.Pause = newPausePanel(r, policy.PauseAccount, id, a.Pause)
 	v.Cancel = cancelPanel(r, a)
+	v.Unbind = unbindPanel(r, id)
 	v.Prefixes, v.PauseError = pausedPrefixes(r, id)
 	if v.Cancel.Count > 0 {
 		v.Pause.Effect += " " + r.t("account.waiting", v.Cancel.Count)
@@ -98,6 +100,9 @@ func accountPage(r *request) error {
 	v.MayChangePassword = r.mayOpen(accountURL(id) + "/password")
 	if n, err := strconv.Atoi(r.FormValue("cancelled")); err == nil {
 		v.Done = r.t("cancel.done", n)
+	}
+	if n, err := strconv.Atoi(r.FormValue("unbound")); err == nil {
+		v.Done = r.t("unbind.done", n, id)
 	}
 	v.judge(r, problems)
 	for _, reason := range a.Blocked {

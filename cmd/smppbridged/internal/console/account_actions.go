@@ -77,6 +77,25 @@ func hiddenTime(r *request, name string) (time.Time, error) {
 	return t, nil
 }
 
+func unbindPanel(r *request, systemID string) panel {
+	return panel{
+		Label: r.t("unbind.label"), Effect: r.t("unbind.effect", systemID), Button: r.t("unbind.button", systemID),
+		URL: accountURL(systemID) + "/unbind", Allowed: r.canOperate(), Danger: true,
+	}
+}
+
+func unbindAccount(r *request) error {
+	id := r.PathValue("id")
+	done, err := adminapi.UnbindAccount.Call(r.Context(), changing{r}, adminapi.Empty{}, nil, id)
+	if err == nil {
+		return r.redirect(fmt.Sprint(accountURL(id), "?unbound=", done.Sessions))
+	}
+	if fault := r.faultOf(err); fault.Cause != "" {
+		return &statusError{Status: fault.Status, Text: fault.Text}
+	}
+	return err
+}
+
 func recordPanel(r *request, systemID string) panel {
 	return panel{
 		Label: r.t("record.label"), Effect: r.t("record.effect", systemID, r.console.cfg.Node), Button: r.t("record.button"),

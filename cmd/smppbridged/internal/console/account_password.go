@@ -91,6 +91,9 @@ func changePassword(r *request) error {
 	if req.Step != adminapi.PasswordFinish {
 		v.Heading, v.Lead = r.t("password.done", id), r.t("password.next")
 		v.Links = []link{r.linkTo(accountURL(id)+"/password", "password.who")}
+	} else if report, err := accountReport(r, id); err == nil && len(oldSessions(&report.Accounts[0])) > 0 {
+		v.Lead = r.t("password.still_bound")
+		v.Next = new(unbindPanel(r, id))
 	}
 	if done.Password != "" {
 		v.Facts = []fact{{r.t("password.new"), done.Password, true}}

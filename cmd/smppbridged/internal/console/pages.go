@@ -24,6 +24,7 @@ func (c *Console) addPages() {
 	c.handle("GET /accounts/{id}", adminapi.View, accountPage)
 	c.handle("GET /accounts/{id}/refused", adminapi.View, refusedPage)
 	c.handle("POST /accounts/{id}/cancel", adminapi.Operate, cancelWaiting)
+	c.handle("POST /accounts/{id}/unbind", adminapi.Operate, unbindAccount)
 	c.handle("POST /accounts/{id}/record", adminapi.Operate, startRecording)
 	c.handle("GET /templates", adminapi.View, templatesPage)
 	c.handle("POST /templates", adminapi.View, explainPage)

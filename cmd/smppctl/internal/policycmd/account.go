@@ -24,8 +24,8 @@ import (
 
 // NewAccount returns the command "smppctl account".
 func NewAccount() *cobra.Command {
-	cmd := &cobra.Command{Use: "account", Short: "List, add, change or remove accounts"}
-	cmd.AddCommand(newAccountList(), newAccountAdd(), newAccountPassword(), newAccountSet(), newAccountRemove())
+	cmd := &cobra.Command{Use: "account", Short: "List, add, change, disconnect or remove accounts"}
+	cmd.AddCommand(newAccountList(), newAccountAdd(), newAccountPassword(), newAccountSet(), newAccountUnbind(), newAccountRemove())
 	return cmd
 }
 
@@ -314,7 +314,7 @@ there are such sessions, or if a client has used it in the last ten minutes.`,
 			case err != nil:
 				return f.Explain(cmd, err, f.DryRun)
 			case finish:
-				return f.Report(cmd, done, cli.Translate(cmd, "edit.old_ended", id))
+				return f.reportFinish(cmd, done, id)
 			case existing && done.Password == "":
 				return f.Report(cmd, done, cli.Translate(cmd, "edit.own_password"), cli.Translate(cmd, "edit.old_works", id))
 			}
@@ -363,6 +363,47 @@ func (f *EditFlags) confirmFinish(cmd *cobra.Command, id string) error {
 		return err
 	}
 	return errors.New(cli.Translate(cmd, "edit.not_confirmed"))
+}
+
+// reportFinish prints the result of --finish. On a terminal, it also says how to end the sessions
+// that still use the old password.
+func (f *EditFlags) reportFinish(cmd *cobra.Command, done adminapi.PolicyEdit, id string) error {
+	lines := []string{cli.Translate(cmd, "edit.old_ended", id)}
+	if cli.IsTerminal(cmd.OutOrStdout()) {
+		report, err := f.briefReport(cmd, id)
+		isOld := func(b accounts.Bind) bool { return b.OldPassword }
+		if err == nil && slices.ContainsFunc(report.Accounts[0].Binds, isOld) {
+			lines = append(lines, cli.Translate(cmd, "edit.still_bound", id))
+		}
+	}
+	return f.Report(cmd, done, lines...)
+}
+
+func newAccountUnbind() *cobra.Command {
+	var node adminapi.Client
+	cmd := &cobra.Command{
+		Use:   "unbind SYSTEM_ID",
+		Short: "Disconnect an account's sessions on all nodes",
+		Long: `Disconnect an account's SMPP and CMPP sessions on all nodes. Pending submits get their responses,
+queued messages are still sent, and receipts wait for the next bind.
+
+Clients with a valid password can bind again, so revoke a leaked password first.`,
+		Example: "  smppctl account unbind crm",
+		Args:    cobra.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			done, err := adminapi.UnbindAccount.Call(cmd.Context(), node, adminapi.Empty{}, nil, args[0])
+			if status, refusal := adminapi.EditRefusalOf(err); refusal.Cause != "" {
+				return errors.New(cli.WordsOf(cmd).EditError(status, refusal))
+			}
+			if err != nil {
+				return err
+			}
+			_, err = fmt.Fprintln(cmd.OutOrStdout(), cli.Translate(cmd, "unbind.done", done.Sessions, args[0]))
+			return err
+		},
+	}
+	cli.HTTPFlag(cmd, &node)
+	return cmd
 }
 
 func newAccountSet() *cobra.Command {

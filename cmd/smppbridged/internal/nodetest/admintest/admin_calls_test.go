@@ -111,6 +111,7 @@ var adminCalls = []adminCall{
 	{"view", 200, `GET /v1/prices`},
 	{"operate", 200, `POST /v1/prices {"prices":{"otp":"0.045"},"dry_run":true}`},
 	{"operate", 409, `POST /v1/notifications`},
+	{"operate", 200, `POST /v1/accounts/test/unbind`},
 	{"operate", 409, `POST /v1/accounts/test/test {"phone":"PHONE","template":"SMS_1","ref":"1"}`},
 	{"view", 200, `POST /v1/phones/blocks {"phone":"PHONE"}`},
 	{"operate", 200, `POST /v1/phones/unblock {"phone":"PHONE","account":"test","kind":"dead_number"}`},

@@ -31,7 +31,7 @@ func TestConsoleRoles(t *testing.T) {
 			viewer.Browse(403, path).Shows(needsOperate)
 			viewer.Browse(403, path, "", "").Shows(needsOperate)
 		}
-		for path := range strings.FieldsSeq(`/pause /resume /accounts/test/cancel /accounts/test/record
+		for path := range strings.FieldsSeq(`/pause /resume /accounts/test/cancel /accounts/test/record /accounts/test/unbind
 		/messages/unblock /blocklist /messages/resend /messages/redeliver /messages/0000000001`) {
 			viewer.Browse(403, path, "", "").Shows(needsOperate)
 		}
