@@ -152,14 +152,14 @@ func (t *Table) describeUnknown(code string, to []provider.Recipient) string {
 }
 
 // unknownCode returns the given error code if it is missing from t and safe to log. Otherwise
-// the result is "". A safe code has the form isv.NAME or isp.NAME, and reveals no value of a
+// the result is "". A safe code has the form NAME, isv.NAME or isp.NAME, and reveals no value of a
 // template parameter.
 func (t *Table) unknownCode(code string, to []provider.Recipient) string {
 	name, found := strings.CutPrefix(code, "isv.")
 	if !found {
-		name, found = strings.CutPrefix(code, "isp.")
+		name = strings.TrimPrefix(code, "isp.")
 	}
-	if _, known := t.byCode[code]; known || !found || name == "" || len(name) > 48 {
+	if _, known := t.byCode[code]; known || name == "" || len(name) > 48 {
 		return ""
 	}
 	for _, c := range name {

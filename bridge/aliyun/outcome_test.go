@@ -260,6 +260,12 @@ func TestUnknownCodeInCause(t *testing.T) {
 		{"isv.某某", `{}`, false},
 		{"isv." + strings.Repeat("A", 49), `{}`, false},
 		{"SomethingNew", `{}`, false},
+		{"PORT_NOT_REGISTERED", `{"code":"482913"}`, true},
+		{"DEAR_ALICE", `{"name":"Alice"}`, false},
+		{"BAD_13800001111", `{}`, false},
+		{"abc.SOMETHING_NEW", `{}`, false},
+		{"OK", `{}`, false},
+		{"", `{}`, false},
 	}
 	for _, tt := range tests {
 		got := builtin.describeUnknown(tt.code, []provider.Recipient{{Params: tt.params}})

@@ -3,7 +3,6 @@ package aliyun
 import (
 	"context"
 	"net/http"
-	"strings"
 
 	"smppbridge/bridge/aliyun/acs"
 	"smppbridge/bridge/provider"
@@ -45,9 +44,7 @@ func (c *Client) siteAnswer(call provider.Call, got reply) provider.Answer {
 	case equivalent != "":
 		f.code, said = equivalent, f.code
 	case table.lookup(f.code, f.status).code == codeOther && f.status != http.StatusTooManyRequests:
-		// unknownCode checks that the code is safe to log. It accepts only codes that start
-		// with "isv." or "isp.", so a prefix is added for the check.
-		if table.unknownCode("isp."+strings.TrimPrefix(f.code, "isv."), call.Recipients) != "" {
+		if table.unknownCode(f.code, call.Recipients) != "" {
 			said, f.detail = f.code, "unknown code "+f.code
 		}
 		f.code, f.guessed = codeUnknownError, true
