@@ -100,9 +100,9 @@ func compareCounts(p *policy.Policy, account string, ours []store.DayCount, thei
 
 // segmentsEach estimates the segments of one uncertain message, because the store counts only the
 // messages. It rounds up the average of the template's sent messages. If none was sent, it
-// assumes the longest signature and the longest value in each variable.
+// assumes the longest signature with its brackets, and the longest value in each variable.
 func segmentsEach(p *policy.Policy, d *store.DayCount) int64 {
-	const longestSignature, longestValue, oneSegment, eachSegment = 14, 35, 70, 67
+	const longestSignature, longestValue, oneSegment, eachSegment = 20, 35, 70, 67
 	t := p.Templates[d.Template]
 	switch {
 	case d.Sent > 0:

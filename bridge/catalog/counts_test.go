@@ -3,6 +3,7 @@ package catalog
 import (
 	"reflect"
 	"slices"
+	"strings"
 	"testing"
 
 	"smppbridge/bridge/policy"
@@ -62,6 +63,16 @@ func TestReconcileKinds(t *testing.T) {
 		k := KindCount{Ours: Counts{Segments: tt.ours, Uncertain: min(tt.uncertain, 1), UncertainSegments: tt.uncertain}, Theirs: Counts{Sent: tt.theirs}}
 		if got := k.explained(); got != tt.want {
 			t.Errorf("%+v: explained() = %t, want the opposite", tt, got)
+		}
+	}
+}
+
+func TestUncertainSegmentsAllowForTheLongestSignature(t *testing.T) {
+	for length, want := range map[int]int64{50: 1, 51: 2} {
+		template := configs.Template{Text: strings.Repeat("长", length)}
+		p := &policy.Policy{Templates: map[string]*policy.Template{"SMS_1": {Template: template}}}
+		if got := segmentsEach(p, &store.DayCount{Template: "SMS_1"}); got != want {
+			t.Errorf("got %d segments, want %d for a text of %d characters", got, want, length)
 		}
 	}
 }

@@ -242,8 +242,8 @@ var (
 // LintSignature checks an SMS signature against the rules of Alibaba Cloud's audit.
 func LintSignature(name string) []Finding {
 	var a audit
-	if n := utf8.RuneCountInString(name); n < 2 || n > 12 {
-		a.warn("is a signature of length %d: Alibaba Cloud requires 2 to 12 characters", n)
+	if n := utf8.RuneCountInString(name); n < 2 || n > 18 {
+		a.warn("is a signature of length %d: Alibaba Cloud requires 2 to 18 characters", n)
 	}
 	if !signatureForm.MatchString(name) {
 		a.warn("is a signature with spaces or symbols: Alibaba Cloud allows only Chinese characters, letters and digits")

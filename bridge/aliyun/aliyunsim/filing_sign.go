@@ -17,7 +17,7 @@ type Qualification struct {
 	ForOthers bool   `json:"for_others,omitempty"` // for signatures of a third party, not for the account's own
 }
 
-var signName = regexp.MustCompile(`^[\p{Han}A-Za-z0-9]{2,12}$`)
+var signName = regexp.MustCompile(`^[\p{Han}A-Za-z0-9]{2,18}$`)
 
 // fileSign answers CreateSmsSign and UpdateSmsSign.
 func fileSign(s *Server, c *call) (answer, *apiError) {

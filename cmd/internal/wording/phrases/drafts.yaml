@@ -25,7 +25,7 @@
 'is a one-time code with %d variables: the API requires exactly one': '验证码模板含有 %d 个变量，只允许 1 个'
 'is a one-time code without any of the words %s': '验证码模板须含有以下词语之一：%s'
 'names no platform, purpose or expiry: an auditor may refuse such a one-time code': '未说明平台、用途或有效期，可能无法通过审核'
-'is a signature of length %d: Alibaba Cloud requires 2 to 12 characters': '签名有 %d 个字符，应为 2 至 12 个'
+'is a signature of length %d: Alibaba Cloud requires 2 to 18 characters': '签名有 %d 个字符，应为 2 至 18 个'
 'is a signature with spaces or symbols: Alibaba Cloud allows only Chinese characters, letters and digits': '签名只能含有汉字、字母和数字'
 'looks like a test signature or a generic one: a signature must name a company or a trademark': '签名须为企业或商标名称，不能是测试或通用词语'
 

@@ -260,6 +260,22 @@ func TestSignatureIsFiledOnceAndAgainAfterARejection(t *testing.T) {
 	r.want(2, "")
 }
 
+func TestProviderDecidesOnSignaturesOfUpTo18Characters(t *testing.T) {
+	r := newRig(t, 0, aliyunsim.FilingConfig{})
+	sign := func(length int) error {
+		return r.Signature(t.Context(), nil, aliyun.SignApplication{Name: strings.Repeat("禾", length)})
+	}
+	r.wantError(sign(19), "2 to 18 characters")
+
+	const reason = "签名长度限2至12个字符"
+	for _, code := range []string{"isv.SIGN_NAME_ILLEGAL", "isv.SOMETHING_NEW", "SOMETHING_NEW"} {
+		r.failOnce("CreateSmsSign", aliyunsim.Fault{Kind: aliyunsim.FaultBusiness, Code: code, Message: reason})
+		r.wantError(sign(18), reason)
+	}
+	r.must(sign(18))
+	r.want(1, "")
+}
+
 func TestOwnQualificationIsNotOfferedForAThirdParty(t *testing.T) {
 	r := newRig(t, 0, aliyunsim.FilingConfig{})
 	r.wantError(r.Signature(t.Context(), nil, aliyun.SignApplication{Name: "青禾书店", Authorization: "1"}), "no approved qualification for others")
