@@ -51,6 +51,7 @@ trial.step.send: ["Sending, and waiting for the rows of QuerySendDetails (at mos
 trial.step.queue: ["Reading the queue and the lists…", "正在读取队列和各项列表…"]
 trial.step.idle: ["Waiting with an idle connection…", "正在验证空闲连接…"]
 trial.transcript: ["Wrote {1}. It has no phone numbers, texts or keys, so you can pass it on. Nothing was uploaded.", "已写入 {1}。其中不含手机号、短信内容和密钥，可以转交他人。没有上传任何数据。"]
+trial.api_message: ["{1}; the API's reason: {2}", "{1}；API 给出的原因：{2}"]
 trial.because: ["{1} ({2})", "{1}（{2}）"]
 trial.needs_send: ["--{1} needs --send PHONE", "--{1} 需要与 --send 手机号 一起使用"]
 trial.bad_phone: ["--send needs a mainland mobile number such as 13800138000, or a number abroad with + and its country code", "--send 后面应为中国内地手机号（如 13800138000），或以 + 和国家代码开头的境外号码"]

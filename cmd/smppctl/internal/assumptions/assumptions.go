@@ -67,6 +67,9 @@ type Result struct {
 	// Err and BizID are set if the SMS has a result other than a delivery. Err is the error code
 	// of a receipt, and Detail is then Alibaba Cloud's code.
 	Err, BizID string
+	// Message is the API's explanation for rejecting the first SMS, quoted for a terminal, or "".
+	// It can contain the SMS's values, so it must stay out of the transcript.
+	Message string
 }
 
 // Options describe the account and the message.

@@ -3,6 +3,7 @@ package assumptions
 import (
 	"bytes"
 	"context"
+	"encoding/json"
 	"flag"
 	"net"
 	"net/http"
@@ -323,4 +324,38 @@ func TestInterruptedRunSendsNoMore(t *testing.T) {
 			t.Errorf("%d SMS, want 1; transcript:\n%s", len(sim.Ledger()), transcript)
 		}
 	})
+}
+
+func TestOnlyTheAPIsRejectionIsQuoted(t *testing.T) {
+	const illegal = "isv.TEMPLATE_PARAMS_ILLEGAL"
+	for _, tt := range []struct {
+		name                string
+		status              int
+		code, message, want string
+	}{
+		{"a value", 200, illegal, "变量patient不是[个人姓名]", `"变量patient不是[个人姓名]"`},
+		{"the account", 200, denied, "没有访问权限", `"没有访问权限"`},
+		{"a limit", 200, codeLimit, "触发天级流控", `"触发天级流控"`},
+		{"a long text", 200, illegal, strings.Repeat("长", 201), `"` + strings.Repeat("长", 200) + `"`},
+		{"control characters", 200, illegal, "a\n\x1b[2J", `"a\n\x1b[2J"`},
+		{"a phone number", 200, "isv.MOBILE_NUMBER_ILLEGAL", phone + "invalid mobile number", `"139****5678invalid mobile number"`},
+		{"no Message", 200, illegal, "", ""},
+		{"no Code", 200, "", "AccessKeyId=" + keyID, ""},
+		{"the gateway", 400, "MissingSignName", "AccessKeyId=" + keyID, ""},
+		{"a success", 200, "OK", "请求成功", ""},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			api := serve(t, func(out http.ResponseWriter, _ *http.Request) {
+				out.WriteHeader(tt.status)
+				_ = json.NewEncoder(out).Encode(map[string]string{"Code": tt.code, "Message": tt.message})
+			})
+			results, transcript := newRun(testOptions()).tryAt(t.Context(), t, api)
+			if got := results[0].Message; got != tt.want {
+				t.Errorf("%s: Message = %s, want %s", tt.name, got, tt.want)
+			}
+			if tt.message != "" && bytes.Contains(transcript, []byte(tt.message)) {
+				t.Errorf("%s: the transcript has the Message", tt.name)
+			}
+		})
+	}
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"fmt"
 	"net/http"
 	"slices"
 	"time"
@@ -23,6 +24,8 @@ const (
 	// lateAfter is how much later than other rows a node expects one of a refused batch, plus one
 	// queryEvery for our own error.
 	lateAfter = 5 * time.Second
+
+	maxMessage = 200 // characters of the API's Message that are shown
 
 	malformedNumber = "123" // no country has such a number
 	codeLimit       = "isv.BUSINESS_LIMIT_CONTROL"
@@ -167,6 +170,20 @@ func (r *run) sendOnce(ctx context.Context) {
 	default:
 		r.judgeRefusal(maySend, Refuted)
 	}
+	result := r.results[maySend]
+	result.Message = r.last().rejectionMessage()
+	r.results[maySend] = result
+}
+
+// rejectionMessage returns the quoted Message of a rejection, or "". A response with a status other
+// than 200 comes from the API's gateway, whose Message can contain the AccessKey ID.
+func (c call) rejectionMessage() string {
+	message, _ := c.fields()["Message"].(string)
+	rejectedByAPI := c.Response.Status == http.StatusOK && c.code() != "" && c.code() != "OK"
+	if !rejectedByAPI || message == "" {
+		return ""
+	}
+	return fmt.Sprintf("%.*q", maxMessage, provider.MaskNumbersIn(message))
 }
 
 func (r *run) watchRow(ctx context.Context) {

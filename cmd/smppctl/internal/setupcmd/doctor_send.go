@@ -259,7 +259,7 @@ func (s *sendTrial) chooseParams(t *configs.Template) (map[string]string, error)
 func exampleValue(name string) string {
 	switch name = strings.ToLower(name); {
 	case strings.Contains(name, "name"):
-		return "测试"
+		return "张三"
 	case strings.Contains(name, "time"), strings.Contains(name, "date"):
 		return "10:00"
 	case strings.HasPrefix(name, "min"):
@@ -282,6 +282,9 @@ func (s *sendTrial) print(results []assumptions.Result) error {
 		line := trialLine{Assumption: r.Assumption, Verdict: r.Verdict, Text: s.text("assume." + r.Assumption)}
 		if r.Why != "" {
 			line.Text = s.text("trial.because", line.Text, s.reason(r))
+		}
+		if r.Message != "" {
+			line.Text = s.text("trial.api_message", line.Text, r.Message)
 		}
 		var advice []string
 		if r.Verdict == assumptions.Refuted {

@@ -70,6 +70,27 @@ accounts: [{system_id: app, password_hash: %q, sign_name: 青禾书店}]`, queue
 	}
 }
 
+func TestDoctorSendShowsTheAPIsReason(t *testing.T) {
+	cmd := NewDoctor()
+	var printed strings.Builder
+	cmd.SetOut(&printed)
+	s := sendTrial{Prompter: cli.NewPrompter(cmd)}
+	cli.Must(s.print([]assumptions.Result{
+		{Assumption: "send", Verdict: assumptions.NotTried, Why: "bad_message", Message: `"不是个人姓名"`},
+		{Assumption: "listed", Verdict: assumptions.NotTried, Why: "depends"},
+	}))
+	got := printed.String()
+	if !strings.Contains(got, `reason: "不是个人姓名"`) || strings.Count(got, "reason:") != 1 {
+		t.Errorf("want the API's reason on the first line only:\n%s", got)
+	}
+}
+
+func TestDoctorSendProposesAPersonalName(t *testing.T) {
+	if got := exampleValue("userName"); got != "张三" {
+		t.Errorf("got %q, want 张三", got)
+	}
+}
+
 func TestDoctorSendEndsWithTheDelivery(t *testing.T) {
 	type result = assumptions.Result
 	holds, open := result{Verdict: assumptions.Holds}, result{Verdict: assumptions.NotTried, Why: "depends"}
