@@ -9,6 +9,7 @@ import (
 	"io"
 	"net/http"
 	"net/url"
+	"os"
 	"slices"
 	"strings"
 	"time"
@@ -84,7 +85,8 @@ func (c Client) do(ctx context.Context, method, path string, body any) (*http.Re
 	if resp.StatusCode != http.StatusOK && resp.StatusCode != http.StatusAccepted {
 		defer resp.Body.Close()
 		b, _ := io.ReadAll(io.LimitReader(resp.Body, maxAnswer)) // best effort: the body only adds detail to the error
-		return nil, statusError{fmt.Errorf("the node answers %s%s", resp.Status, reason(b)+c.refusalAdvice(req, resp.StatusCode, string(b))), resp.StatusCode, string(b)}
+		refusal := fmt.Errorf("the node answers %s%s", resp.Status, reason(b)+c.refusalAdvice(req, resp.StatusCode, string(b)))
+		return nil, statusError{error: refusal, code: resp.StatusCode, body: string(b), socket: c.Socket}
 	}
 	return resp, nil
 }
@@ -92,14 +94,24 @@ func (c Client) do(ctx context.Context, method, path string, body any) (*http.Re
 // A statusError is a node's refusal of a request.
 type statusError struct {
 	error
-	code int
-	body string
+	code   int
+	body   string
+	socket string // the client's Socket
 }
 
 // HasStatus reports whether err is a response with this HTTP status.
 func HasStatus(err error, code int) bool {
 	var refusal statusError
 	return errors.As(err, &refusal) && refusal.code == code
+}
+
+// HasAdminSocket reports whether err is a refusal by a local node whose admin socket the client
+// would use as root.
+func HasAdminSocket(err error) bool {
+	refusal, _ := errors.AsType[statusError](err)
+	// An ordinary user cannot look into the data directory.
+	_, err = os.Stat(refusal.socket)
+	return err == nil || errors.Is(err, os.ErrPermission)
 }
 
 // AnswerIn returns the HTTP status of a node's refusal, and the node's translation of it, if any.

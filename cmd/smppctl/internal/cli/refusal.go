@@ -3,6 +3,7 @@ package cli
 import (
 	"regexp"
 
+	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/wording"
 )
 
@@ -21,8 +22,14 @@ var commonRefusals = map[string]*regexp.Regexp{
 	"mistake.last_node":   regexp.MustCompile(`^the node answers 409 Conflict: no other node accepts messages(.*); start or undrain `),
 }
 
+// missingLogin matches the node's demand for a login, unless the error has further facts or advice.
+var missingLogin = regexp.MustCompile(`^the node answers 401 Unauthorized: no valid login: [^;\n]*$`)
+
 // explainRefusal returns a sentence that replaces a common refusal, or "" for any other error.
 func explainRefusal(words *wording.Language, err error) string {
+	if missingLogin.MatchString(err.Error()) && adminapi.HasAdminSocket(err) {
+		return words.Text("mistake.sudo")
+	}
 	for key, pattern := range commonRefusals {
 		match := pattern.FindStringSubmatch(err.Error())
 		if match == nil {

@@ -1,0 +1,64 @@
+package cli
+
+import (
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/spf13/cobra"
+
+	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/daemontest"
+)
+
+func TestTerminalAdvisesSudoIfItAvoidsTheLogin(t *testing.T) {
+	screen, terminal := daemontest.OpenTerminal(t)
+	defer screen.Close()
+	defer terminal.Close()
+
+	// Ordinary files stand for the sockets, because not even root can connect to them.
+	const socket = "/" + adminapi.SocketName
+	readable := t.TempDir()
+	private := t.TempDir()
+	daemontest.WriteFile(t, readable+socket, "")
+	daemontest.WriteFile(t, private+socket, "")
+	Must(os.Chmod(private, 0))
+	t.Cleanup(func() { Must(os.Chmod(private, 0o700)) })
+
+	const noLogin = "no valid login: run `smppctl login`, or send a valid token"
+	for _, tt := range []struct {
+		name   string
+		socket string
+		reason string
+		stderr io.Writer
+		want   bool
+	}{
+		{"a visible socket", readable + socket, noLogin, terminal, true},
+		{"a private data directory", private + socket, noLogin, terminal, true},
+		{"no local node", t.TempDir() + socket, noLogin, terminal, false},
+		{"an address in --http", "", noLogin, terminal, false},
+		{"another refusal", readable + socket, "there are no users yet: add one before smppctl login", terminal, false},
+		{"more specific advice", readable + socket, noLogin + "; check the token", terminal, false},
+		{"a pipe", readable + socket, noLogin, io.Discard, false},
+	} {
+		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+			http.Error(w, `{"error":"`+tt.reason+`"}`, http.StatusUnauthorized)
+		}))
+		t.Cleanup(server.Close)
+		node := adminapi.Client{Addr: server.URL, Socket: tt.socket}
+		cmd := &cobra.Command{SilenceErrors: true, SilenceUsage: true, RunE: func(*cobra.Command, []string) error {
+			_, err := adminapi.GetStatus.Call(t.Context(), node, adminapi.Empty{}, nil)
+			return err
+		}}
+		cmd.SetArgs([]string{})
+		cmd.SetOut(io.Discard)
+		cmd.SetErr(tt.stderr)
+		err := ExecuteAndTranslate(t.Context(), cmd)
+		if err == nil || strings.Contains(err.Error(), "sudo") != tt.want {
+			t.Errorf("%s: got %v, want an error, with sudo: %t", tt.name, err, tt.want)
+		}
+	}
+}
