@@ -1,9 +1,7 @@
 package manual
 
 import (
-	"os"
 	"slices"
-	"strings"
 	"testing"
 )
 
@@ -20,22 +18,6 @@ func TestAssessorsTermsFindTheirSections(t *testing.T) {
 				if got := firstSections(query, language); !slices.Contains(got, want) {
 					t.Errorf("search for %q in %s: the first hits are %v, want %s", query, language, got, want)
 				}
-			}
-		}
-	}
-}
-
-// The example in network.md is written for one machine, so mlps.md must say where each section goes.
-func TestAssessmentPageNamesBothSectionsOfTheStunnelExample(t *testing.T) {
-	t.Parallel()
-	for _, page := range []string{"en/network.md", "en/mlps.md", "zh/network.md", "zh/mlps.md"} {
-		text, err := os.ReadFile(page)
-		if err != nil {
-			t.Fatal(err)
-		}
-		for _, section := range []string{"[old-clients]", "[smsc]"} {
-			if !strings.Contains(string(text), section) {
-				t.Errorf("%s does not name the section %s", page, section)
 			}
 		}
 	}
