@@ -90,3 +90,5 @@ error.elsewhere: ["Try again, or open the console of another node.", "请重试�
 error.uncertain: ["If you requested a change, check whether it took effect before you retry.", "如果您提交的是修改，请先确认是否已生效，再决定是否重试。"]
 error.back: ["Back", "返回"]
 error.retry: ["Try again", "重试"]
+
+table.details: ["Details", "详情"]

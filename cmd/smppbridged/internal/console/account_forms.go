@@ -17,8 +17,12 @@ import (
 var (
 	newAccountKeys = []string{"cmpp_version", "sign_name", "rate", "bind.from", "templates"}
 	numberKeys     = []string{"rate", "burst", "daily_quota", "binds", "budget.day", "budget.month"}
-	settingKeys    = slices.Concat(numberKeys, []string{"dry_run", "bind.from", "bind.types", "cmpp_version",
-		"default_alphabet", "ton_1", "sign_name", "templates", "webhook", "learn", "keep_texts", "dedupe"})
+
+	limitKeys   = slices.Concat(numberKeys, []string{"dry_run"})
+	accessKeys  = []string{"bind.from", "bind.types", "cmpp_version"}
+	textKeys    = []string{"sign_name", "default_alphabet", "ton_1", "templates"}
+	resultKeys  = []string{"webhook", "keep_texts", "learn", "dedupe"}
+	settingKeys = slices.Concat(limitKeys, accessKeys, textKeys, resultKeys)
 )
 
 // A settingField is the input for one key of an account.
@@ -47,6 +51,21 @@ type accountForm struct {
 	Mainland  bool
 
 	Key *panel // set if the account's webhook lacks a key
+}
+
+// A settingGroup has the fields under one heading of the settings form.
+type settingGroup struct {
+	Name   string
+	Fields []settingField
+}
+
+// Groups divides the fields among the headings.
+func (f *accountForm) Groups() []settingGroup {
+	group := func(name string, keys []string) settingGroup {
+		isOutside := func(field settingField) bool { return !slices.Contains(keys, field.Key) }
+		return settingGroup{name, slices.DeleteFunc(slices.Clone(f.Fields), isOutside)}
+	}
+	return []settingGroup{group("limits", limitKeys), group("access", accessKeys), group("texts", textKeys), group("results", resultKeys)}
 }
 
 // fill builds the fields for the keys.

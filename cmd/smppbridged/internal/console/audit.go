@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -69,4 +70,39 @@ func (v *auditView) add(entries []adminapi.AuditEntry, below uint64) {
 		v.Entries = v.Entries[extra:]
 		v.Older = v.Entries[0].Seq
 	}
+}
+
+// auditParameter matches the first parameter of a target, and captures its name and value. Package
+// audit quotes the values that contain spaces.
+var auditParameter = regexp.MustCompile(`^(\w+)=("(?:[^"\\]|\\.)*"|[^" ][^ ]*)(?: |$)`)
+
+// auditDetails returns an entry's target without the parameters that say nothing about the action.
+// It omits nothing if it is unclear where a value ends.
+func auditDetails(e adminapi.AuditEntry) string {
+	var shown strings.Builder
+	for rest := e.Target; rest != ""; {
+		match := auditParameter.FindStringSubmatch(rest)
+		// An unquoted value can begin with a quote, and then seems to end where a quoted one begins.
+		isUnclear := match == nil || strings.HasSuffix(match[2], `="`)
+		if isUnclear {
+			return e.ReadableTarget()
+		}
+		if describesAction(e.Action, match[1]) {
+			shown.WriteString(match[0])
+		}
+		rest = rest[len(match[0]):]
+	}
+	e.Target = strings.TrimSuffix(shown.String(), " ")
+	return e.ReadableTarget()
+}
+
+// describesAction reports whether a parameter helps a reader to see what was done.
+func describesAction(action, parameter string) bool {
+	switch parameter {
+	case "base", "steps": // a guard against concurrent changes, and an option of the response
+		return false
+	case "limit": // a page size, except where it requests the texts and numbers of kept messages
+		return action == "POST accounts/{id}/kept/list"
+	}
+	return true
 }

@@ -2,6 +2,7 @@ package console
 
 import (
 	"slices"
+	"strings"
 
 	"smppbridge/bridge/ref"
 	"smppbridge/cmd/internal/adminapi"
@@ -19,6 +20,7 @@ type firstSteps struct {
 type firstStep struct {
 	Name, URL string
 	Done      bool
+	Command   []string // the words of the command that completes the step, if there is one
 }
 
 // next returns the first step that is not done. One must remain.
@@ -49,12 +51,12 @@ func (r *request) firstSteps() (v firstSteps) {
 		reported = reported || m.State == journal.StateDelivered && m.Segments > 0
 	}
 	steps := []firstStep{
-		{"test", "/test", sent},
-		{"client", "/accounts", client},
-		{"reports", "/manual/start.md#delivery-reports", reported},
-		{"user", "/manual/access.md", r.caller.LoggedIn},
-		{"chat", "/manual/monitoring.md#a-chat-group", status.ChatGroup},
-		{"backup", "/manual/daily.md#back-up", status.BackedUp},
+		{"test", "/test", sent, nil},
+		{"client", "/accounts", client, nil},
+		{"reports", "/manual/start.md#delivery-reports", reported, nil},
+		{"user", "/manual/access.md", r.caller.LoggedIn, strings.Fields("sudo smppctl user add NAME --role admin")},
+		{"chat", "/manual/monitoring.md#a-chat-group", status.ChatGroup, strings.Fields("sudo smppctl notify set")},
+		{"backup", "/manual/daily.md#back-up", status.BackedUp, strings.Fields("sudo smppctl backup DIR --schedule")},
 	}
 	v.Move = link{r.t("texts.label"), "/move", r.mayOpen("/move")}
 	for _, s := range steps {

@@ -147,6 +147,7 @@ func templateFuncs(l *wording.Language, a audience) template.FuncMap {
 
 		"shape":             shape,
 		"badge":             badge,
+		"auditDetails":      auditDetails,
 		"recordState":       recordState,
 		"messageState":      messageState,
 		"variables":         markVariables,

@@ -67,7 +67,7 @@ func TestConsoleLogin(t *testing.T) {
 		Want(t, "the login's cookie is only for HTTPS", login.Cookies()[0].Secure, true)
 		user := guest.With("Cookie", login.LeadsTo("/audit"))
 		fromOtherSite := user.With("Sec-Fetch-Site", "cross-site")
-		fromOtherSite.Browse(200, "/audit?since=1h").Shows("<td>duty</td>", "<td>Log in", ">192.0.2.7<", ">n1<", "Log out")
+		fromOtherSite.Browse(200, "/audit?since=1h").Shows(`"user">duty</td>`, `"action">Log in`, ">192.0.2.7<", ">n1<", "Log out")
 		fromOtherSite.Browse(403, "/logout", "next", "/")
 		user.Browse(303, "/logout", "next", "/").LeadsTo("/login")
 		user.Browse(303, "/audit").LeadsTo("/login?next=%2Faudit")

@@ -1,0 +1,39 @@
+package console
+
+import (
+	"testing"
+
+	"smppbridge/cmd/internal/adminapi"
+)
+
+func TestAuditDetailsOmitTechnicalParameters(t *testing.T) {
+	for target, want := range map[string]string{
+		`name=wangli password=true base=jHS8sWI1aN9f`:         `name=wangli password=true`,
+		`phone=138****8000 steps=true limit=50 unmasked=true`: `phone=138****8000 unmasked=true`,
+		`base=3`:                                     ``,
+		`base=3 step=finish database=x`:              `step=finish database=x`,
+		`name=a base="b c=d" role=view`:              `name=a role=view`,
+		`base=3 summary="raise  limit=5 base=2 now"`: `summary="raise  limit=5 base=2 now"`,
+		`summary="a\" limit=5 b=\\" limit=1`:         `summary="a\" limit=5 b=\\"`,
+		`ref=limit=5,a"b limit=1`:                    `ref=limit=5,a"b`,
+		`kind=account name=shop mode=hold`:           `account=shop`,
+		`since=2026-01-05T01:00:00Z limit=1`:         `since=2026-01-05 09:00:00`,
+	} {
+		if got := auditDetails(adminapi.AuditEntry{Target: target}); got != want {
+			t.Errorf("details of %q = %q, want %q", target, got, want)
+		}
+	}
+}
+
+func TestAuditDetailsKeepWhatMayMatter(t *testing.T) {
+	for name, e := range map[string]adminapi.AuditEntry{
+		"revealed texts":      {Action: "POST accounts/{id}/kept/list", Target: `id=shop limit=3 unmasked=true`},
+		"no closing quote":    {Target: `summary="a limit=5 b=…`},
+		"a quote as a letter": {Target: `account="a ref=" limit=5 b=c"`},
+		"an unquoted space":   {Target: `summary=raise limit=5 now`},
+	} {
+		if got := auditDetails(e); got != e.Target {
+			t.Errorf("%s: details = %q, want %q", name, got, e.Target)
+		}
+	}
+}
