@@ -1,27 +1,4 @@
-# make demo    sends four texts through one node and the simulator
-# make test    runs the Go tests; LONG=1 adds the slowest ones, and runs the long form of others
-#              PKG=./bridge/outcome tests only that package
-# make root-test  runs the Go tests that need root, and fails if one is skipped
-# make released  compares names, data and behaviour with the releases; it needs the git history
-#              SINCE=COMMIT compares the behaviour only with that release and later ones
-#              ONLY="COMMIT..." builds only those releases; include the newest of the last two cluster versions
-# make race    runs the race detector on the packages of a message's way; LONG=1 runs it on everything
-#              EXCEPT=./store leaves out that package
-# make check   runs the linters and "make race"; use it before a commit
-# make manual  writes the generated parts of the manual, configs/alerts.yml and configs/dashboard.json
-# make simulate SEEDS=200  runs three nodes under seeded faults, in fake time; FROM=N starts at that seed
-# make cluster-test  injects faults into three real nodes (root; see cmd/clustertest)
-# make setup-test  tests "smppctl cluster add" in network namespaces, and the image with podman (root)
-# make monitoring-test  tests the alerts, the dashboard's queries and HAProxy with real nodes
-# make console-test  tests the web console in Chromium; it needs npm and a Chinese font
-# make browser-check  checks scripts and styles against Chromium 69 and Firefox 68; console-test includes it
-# make interop runs third-party ESMEs against a node; INTEROPFLAGS=--install installs them (Debian, root)
-# make package builds .deb, .rpm and tarballs in bin/dist; VERSION=1.2.0 overrides their version
-# make package-test  tests the .deb under systemd (root); BOX_SUITE=trixie and BOX_ENGINE=qemu choose the guest
-# make image   builds the container image smppbridge:latest with podman or docker; ENGINE=docker chooses
-# make install installs below DESTDIR and PREFIX
-# make macos-check  compiles the programs for macOS
-# make vulncheck    looks for known vulnerabilities in the code that the programs call; it needs the internet
+# Start with "make demo" and "make test". "Make targets" in cmd/README.md lists the targets and their variables.
 #
 # build, demo, run and install must also work on macOS, which has make 3.81, bash 3.2 and BSD's tools.
 # The other targets need Linux.
