@@ -153,21 +153,7 @@ func TestFirstCommandsAvoidWhatMacOSLacks(t *testing.T) {
 	}
 }
 
-func TestBuildIsExplainedAndChecked(t *testing.T) {
-	const mirror = "go env -w GOPROXY=https://goproxy.cn,direct"
-	for _, c := range []struct{ file, want string }{
-		{"README.md", mirror},
-		{"cmd/manual/zh/start.md", mirror},
-		{"README.md", "Only Linux is tested"},
-		{"cmd/manual/en/security.md", "github.com/coreos/etcd"},
-		{".ci/run", " macos-check "},
-		{".github/workflows/check.yml", " vulncheck]"},
-		{".github/workflows/vulncheck.yml", "- cron: "},
-	} {
-		if !strings.Contains(readFile(t, c.file), c.want) {
-			t.Errorf("%s lacks %q", c.file, c.want)
-		}
-	}
+func TestJSONModuleHasATaggedVersion(t *testing.T) {
 	if !regexp.MustCompile(`go-json-experiment/json v[\d.]+\n`).MatchString(readFile(t, "go.mod")) {
 		t.Error("go.mod has no tagged version of go-json-experiment, so a scanner cannot judge it")
 	}

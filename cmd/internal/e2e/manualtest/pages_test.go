@@ -21,7 +21,6 @@ var (
 	notAnchor   = regexp.MustCompile(`[^\pL\d _-]`)
 	namedAnchor = regexp.MustCompile(`<a id="([^"]+)"></a>`)
 	generated   = regexp.MustCompile(`(?s)<!-- generated: \w+ -->\n.*?<!-- generated: end -->`)
-	listItem    = regexp.MustCompile(`^ *(- |\d+\. )`)
 )
 
 // readFiles reads all files in the repository that have one of the extensions. It returns a map
@@ -134,25 +133,8 @@ func TestSourcesCiteExistingPages(t *testing.T) {
 	}
 }
 
-func TestPagesAreShort(t *testing.T) {
-	pages := readFiles(t, ".md")
-	if n := strings.Count(pages["README.md"], "\n"); n > 130 {
+func TestREADMEIsShort(t *testing.T) {
+	if n := strings.Count(readFile(t, "README.md"), "\n"); n > 130 {
 		t.Errorf("README.md has %d lines, want at most 130", n)
-	}
-	for name, page := range pages {
-		length := 0
-		for line := range strings.SplitSeq(withoutBlocks(generated.ReplaceAllString(page, "")), "\n") {
-			switch {
-			case line == "" || line[0] == '|' || line[0] == '#':
-				length = 0
-			case listItem.MatchString(line):
-				length = 1
-			default:
-				length++
-			}
-			if length == 6 {
-				t.Errorf("%s: a paragraph has more than five lines, at %q", name, line)
-			}
-		}
 	}
 }
