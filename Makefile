@@ -33,7 +33,7 @@ MESSAGE_WAY = $(NODETEST)/... ./bridge/internal/bridgetest ./cmd/smppbridged ./c
 # SQLite is generated code, and each connection has its own memory. The race detector would only slow it down.
 # To save time, the short form does not look into bbolt and the YAML parser either.
 RACE_EXCLUDED = github.com/ncruces/go-sqlite3-wasm $(if $(LONG),,go.etcd.io/bbolt go.yaml.in/yaml)
-RACE = -race -shuffle=on $(RACE_EXCLUDED:%=-gcflags='%/...=-dwarf=false -race=false -d=checkptr=0')
+RACE = -race $(RACE_EXCLUDED:%=-gcflags='%/...=-dwarf=false -race=false -d=checkptr=0')
 # The race detector's slowest packages need minutes on two cores.
 TESTFLAGS ?= -timeout 30m
 RELEASES := $(shell awk '/^[0-9a-f]/ { print $$1 }' cmd/internal/e2e/releasedtest/releases.txt)
@@ -57,7 +57,7 @@ LINT_RUN = BROWSERSLIST='chrome 69, firefox 68' NODE_PATH=$(abspath $(LINT))/nod
 LIQUID_VERSION = 10.26.0
 LIQUID = $(BIN)/liquid-$(LIQUID_VERSION)/node_modules/liquidjs
 
-.PHONY: go-version install package image package-test build programs macos-check vulncheck test root-test released history simulate race check fmt vet staticcheck imports demo run manual interop cluster-test setup-test monitoring-test console-test browser-check bench fuzz clean
+.PHONY: go-version install package image package-test build programs macos-check vulncheck test root-test released history simulate race race-build check fmt vet staticcheck imports demo run manual interop cluster-test setup-test monitoring-test console-test browser-check bench fuzz clean
 
 # The licence texts are collected with the build, because the root who installs them may have no Go.
 # A missing text stops only a package or an image.
@@ -110,26 +110,26 @@ demo: go-version
 	@cmd/demo.sh $(BIN)
 
 # Kannel, npm smpp, larvitsmpp, Net::SMPP, gosmpp and go-smpp, captured and dissected by tshark.
-interop: build
+interop: programs
 	$(GO) run ./cmd/interop --daemon $(BIN)/smppbridged $(INTEROPFLAGS)
 
 # kill -9, power loss, frozen processes, partitions, loss, full disks, changes of members: CLUSTERTESTFLAGS="--rounds 2"
-cluster-test: build $(RELEASED_DAEMON)
+cluster-test: programs $(RELEASED_DAEMON)
 	$(GO) run ./cmd/clustertest --daemon $(BIN)/smppbridged --ctl $(BIN)/smppctl --released '$(RELEASED_DAEMON)' $(CLUSTERTESTFLAGS)
 
 setup-test: build
-	$(GO) test -count=1 -parallel 4 -exec $(abspath cmd/internal/e2e/setuptest/run.sh) ./cmd/internal/e2e/setuptest -bin $(abspath $(BIN)) $(SETUPTESTFLAGS)
+	$(GO) test -vet=off -count=1 -parallel 4 -exec $(abspath cmd/internal/e2e/setuptest/run.sh) ./cmd/internal/e2e/setuptest -bin $(abspath $(BIN)) $(SETUPTESTFLAGS)
 
-monitoring-test: build $(LIQUID)
-	$(GO) test -count=1 -v -parallel 5 -exec $(abspath cmd/internal/e2e/monitoringtest/run.sh) ./cmd/internal/e2e/monitoringtest -bin $(abspath $(BIN)) -liquid $(abspath $(LIQUID)) $(TESTFLAGS)
+monitoring-test: programs $(LIQUID)
+	$(GO) test -vet=off -count=1 -v -parallel 5 -exec $(abspath cmd/internal/e2e/monitoringtest/run.sh) ./cmd/internal/e2e/monitoringtest -bin $(abspath $(BIN)) -liquid $(abspath $(LIQUID)) $(TESTFLAGS)
 	$(GOTEST) -count=1 $(NODETEST)/volumetest -run TestHealthySite -promtool promtool $(TESTFLAGS)
 
 $(LIQUID):
 	npm install --prefix $(BIN)/liquid-$(LIQUID_VERSION) --no-save --ignore-scripts --no-audit --no-fund liquidjs@$(LIQUID_VERSION)
 
 # CONSOLETESTFLAGS=-screenshots also rewrites the pictures of the manual.
-console-test: browser-check build $(AXE)
-	$(GO) test -count=1 -parallel 3 ./cmd/internal/e2e/consoletest -bin $(abspath $(BIN)) -axe $(abspath $(AXE)) $(CONSOLETESTFLAGS)
+console-test: browser-check programs $(AXE)
+	$(GO) test -vet=off -count=1 -parallel 3 ./cmd/internal/e2e/consoletest -bin $(abspath $(BIN)) -axe $(abspath $(AXE)) $(CONSOLETESTFLAGS)
 
 browser-check: $(LINT)/node_modules/.bin/eslint
 	$(LINT_RUN)/eslint --config cmd/internal/e2e/consoletest/testdata/eslint.config.cjs cmd/smppbridged/internal/console
@@ -142,7 +142,7 @@ $(AXE):
 	npm install --prefix $(BIN)/axe-$(AXE_VERSION) --no-save --ignore-scripts --no-audit --no-fund axe-core@$(AXE_VERSION)
 
 # RELEASEDFLAGS="-run Behaviour -seed 2" plays only the traffic, and mixes it differently; cmd/MAINTAINING.md has more flags.
-released: history build $(patsubst %,$(BIN)/released/%/smppbridged,$(or $(ONLY),$(RELEASES)))
+released: history programs $(patsubst %,$(BIN)/released/%/smppbridged,$(or $(ONLY),$(RELEASES)))
 	@out=$$($(GOTEST) -count=1 -v -parallel 6 ./cmd/internal/e2e/releasedtest -bin $(abspath $(BIN)) -only '$(ONLY)' $(SINCE:%=-old %) $(RELEASEDFLAGS) 2>&1); status=$$?; \
 		printf '%s\n' "$$out" | grep -vE '^=== |^ +--- PASS'; exit $$status
 	$(if $(RELEASEDFLAGS),,$(GOTEST) -short $(RELEASED_TESTS))
@@ -189,13 +189,13 @@ root-test: go-version
 SEEDS ?= 30
 FROM ?= 1
 simulate: go-version
-	$(GO) test -count=1 -v -timeout 0 -run '^TestSimulation$$' ./cmd/smppbridged/internal/simulation -seeds $(SEEDS) -from $(FROM)
+	$(GO) test -vet=off -count=1 -v -timeout 0 -run '^TestSimulation$$' ./cmd/smppbridged/internal/simulation -seeds $(SEEDS) -from $(FROM)
 
 # In fake time, all timers share one context of the race detector, which crashes if two threads fire them at
 # once (golang/go#78156). So a package gets one thread, unless its long tests run nodes in real time.
 # The detector makes the tests compute more than they wait. With more than four at once, their nodes would stall.
 FEW = $(if $(findstring -parallel,$(TESTFLAGS)),,-parallel 4)
-RACE_TEST = CGO_ENABLED=1 $(GOTEST) -p 3 $(FEW) $(RACE) $(if $(LONG),,-short)
+RACE_TEST = CGO_ENABLED=1 $(GOTEST) -p 3 $(FEW) -shuffle=on $(RACE) $(if $(LONG),,-short)
 RACE_PACKAGES = $(filter-out $(EXCEPT),$(or $(PKG),$(if $(LONG),$(PACKAGES),$(MESSAGE_WAY))))
 REAL_TIME = ./cluster $(addprefix ./cmd/,smppbridged smppbridged/internal/nodetest/% smppctl smppload interop clustertest internal/e2e/%)
 ALL_THREADS = $(if $(LONG),$(filter $(REAL_TIME),$(RACE_PACKAGES)))
@@ -203,6 +203,10 @@ ONE_THREAD = $(filter-out $(ALL_THREADS),$(RACE_PACKAGES))
 race: go-version
 	$(if $(ALL_THREADS),$(RACE_TEST) $(ALL_THREADS))
 	$(if $(ONE_THREAD),$(RACE_TEST) -cpu 1 $(ONE_THREAD))
+
+# This fills the build cache for "make race". It links nothing, because Go does not cache test binaries.
+race-build: go-version
+	CGO_ENABLED=1 $(FASTGO) list -export -test -deps $(RACE) $(RACE_PACKAGES) >/dev/null
 
 check: fmt vet staticcheck imports race
 
