@@ -79,7 +79,7 @@ func TestAuditPageIsReadable(t *testing.T) {
 		b.open(n.console() + "/audit")
 		b.inspect()
 
-		const reset = "name=wangli password=true"
+		reset := "name=wangli " + b.say("(password reset)", "（重置密码）")
 		b.resize(desktopWidth)
 		details := eval[[]string](b, `[...document.querySelectorAll('td:nth-child(4)')].map(e => e.innerText.trim())`)
 		for _, want := range []string{reset, "account=slow\n" + reason} {
@@ -93,7 +93,7 @@ func TestAuditPageIsReadable(t *testing.T) {
 		if eval[bool](b, `(e => e.scrollWidth > e.clientWidth)(document.querySelector('.scroll'))`) {
 			t.Error("the table scrolls sideways")
 		}
-		if piped := n.ctl("audit", "--http", socket); !strings.Contains(piped, reset+" base=") {
+		if piped := n.ctl("audit", "--http", socket); !strings.Contains(piped, "name=wangli password=true base=") {
 			t.Errorf("piped output lacks a parameter of the reset:\n%s", piped)
 		}
 	})

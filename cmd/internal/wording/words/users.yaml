@@ -36,6 +36,9 @@ users.password: ["Reset the password", "重置密码"]
 users.password.effect: ["{1} is logged out, and the old password stops working. The next page shows a new password once.", "{1} 将被退出登录，旧密码随即失效。下一页会给出新密码，只显示一次。"]
 users.password.done: ["The password is reset", "已重置密码"]
 
+audit.flag.password=true: ["(password reset)", "（重置密码）"]
+audit.flag.token=true: ["(new token)", "（生成令牌）"]
+
 users.remove: ["Remove the user", "删除用户"]
 users.remove.effect: ["{1} immediately loses access to all nodes. The audit log keeps this user's entries.", "{1} 将立即无法访问任何节点，其操作记录仍会保留。"]
 users.remove.done: ["The user is removed", "已删除用户"]

@@ -78,7 +78,7 @@ var auditParameter = regexp.MustCompile(`^(\w+)=("(?:[^"\\]|\\.)*"|[^" ][^ ]*)(?
 
 // auditDetails returns an entry's target without the parameters that say nothing about the action.
 // It omits nothing if it is unclear where a value ends.
-func auditDetails(e adminapi.AuditEntry) string {
+func auditDetails(l *wording.Language, e adminapi.AuditEntry) string {
 	var shown strings.Builder
 	for rest := e.Target; rest != ""; {
 		match := auditParameter.FindStringSubmatch(rest)
@@ -88,7 +88,9 @@ func auditDetails(e adminapi.AuditEntry) string {
 			return e.ReadableTarget()
 		}
 		if describesAction(e.Action, match[1]) {
-			shown.WriteString(match[0])
+			// Some flags have a description, because "password=true" would look like a credential.
+			pair := match[1] + "=" + match[2]
+			shown.WriteString(l.Word("audit.flag."+pair, pair) + " ")
 		}
 		rest = rest[len(match[0]):]
 	}

@@ -4,11 +4,12 @@ import (
 	"testing"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/wording"
 )
 
 func TestAuditDetailsOmitTechnicalParameters(t *testing.T) {
 	for target, want := range map[string]string{
-		`name=wangli password=true base=jHS8sWI1aN9f`:         `name=wangli password=true`,
+		`name=wangli password=true base=jHS8sWI1aN9f`:         `name=wangli (password reset)`,
 		`phone=138****8000 steps=true limit=50 unmasked=true`: `phone=138****8000 unmasked=true`,
 		`base=3`:                                     ``,
 		`base=3 step=finish database=x`:              `step=finish database=x`,
@@ -19,7 +20,19 @@ func TestAuditDetailsOmitTechnicalParameters(t *testing.T) {
 		`kind=account name=shop mode=hold`:           `account=shop`,
 		`since=2026-01-05T01:00:00Z limit=1`:         `since=2026-01-05 09:00:00`,
 	} {
-		if got := auditDetails(adminapi.AuditEntry{Target: target}); got != want {
+		if got := auditDetails(wording.Languages()["en"], adminapi.AuditEntry{Target: target}); got != want {
+			t.Errorf("details of %q = %q, want %q", target, got, want)
+		}
+	}
+}
+
+func TestAuditDetailsDescribeNewCredentials(t *testing.T) {
+	for target, want := range map[string]string{
+		`name=wangli role=view password=true`:        `name=wangli role=view （重置密码）`,
+		`name=cron token=true expires=24h`:           `name=cron （生成令牌） expires=24h`,
+		`summary="a password=true b" ref=token=true`: `summary="a password=true b" ref=token=true`,
+	} {
+		if got := auditDetails(wording.Languages()["zh"], adminapi.AuditEntry{Target: target}); got != want {
 			t.Errorf("details of %q = %q, want %q", target, got, want)
 		}
 	}
@@ -32,7 +45,7 @@ func TestAuditDetailsKeepWhatMayMatter(t *testing.T) {
 		"a quote as a letter": {Target: `account="a ref=" limit=5 b=c"`},
 		"an unquoted space":   {Target: `summary=raise limit=5 now`},
 	} {
-		if got := auditDetails(e); got != e.Target {
+		if got := auditDetails(wording.Languages()["en"], e); got != e.Target {
 			t.Errorf("%s: details = %q, want %q", name, got, e.Target)
 		}
 	}

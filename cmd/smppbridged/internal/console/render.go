@@ -147,7 +147,6 @@ func templateFuncs(l *wording.Language, a audience) template.FuncMap {
 
 		"shape":             shape,
 		"badge":             badge,
-		"auditDetails":      auditDetails,
 		"recordState":       recordState,
 		"messageState":      messageState,
 		"variables":         markVariables,
@@ -166,6 +165,7 @@ func templateFuncs(l *wording.Language, a audience) template.FuncMap {
 		"className":          l.ClassName,
 		"author":             l.Author,
 		"changeReason":       l.ChangeReason,
+		"auditDetails":       func(e adminapi.AuditEntry) string { return auditDetails(l, e) },
 		"auditReason":        l.AuditReason,
 		"detail":             l.Detail,
 		"refusalSentence":    func(r refused.Record) string { return refusalSentence(l, r) },
