@@ -51,7 +51,6 @@ var commandSynonyms = map[string]string{
 	"set":       "edit update change modify",
 	"show":      "get view export dump cat",
 	"status":    "info health show list ls members queue",
-	"unbind":    "disconnect kick",
 	"user":      "admin",
 }
 
