@@ -77,6 +77,21 @@ func TestFrozenNodeRespondsWithTheLeadersDecision(t *testing.T) {
 	}
 }
 
+// The deadline has passed in real time, but the leader's store does not show the rejection yet.
+func TestLaggingLeaderHidesNoRejectionFromAFrozenNode(t *testing.T) {
+	inFleet(t, 2, func(t *testing.T, f *fleet) {
+		f.api.send = func(provider.Call) provider.Answer {
+			f.at(1).hold()
+			time.AfterFunc(8*time.Second, f.at(1).release)
+			return provider.Answer{Kind: store.OutcomeRejected, Ending: store.EndRejected, Err: "033"}
+		}
+		e := f.at(2).bindFrozen("acked")
+		began := time.Now()
+		wantValue(t, "response status", e.statusOf("hello"), smpp.StatusInvDstAdr)
+		wantElapsed(t, began, 8*time.Second)
+	}, statusOf033)
+}
+
 func TestFrozenNodeGivesADuplicateTheOriginalID(t *testing.T) {
 	inFleet(t, 2, func(t *testing.T, f *fleet) {
 		e := f.at(2).bindFrozen("ackonce")
