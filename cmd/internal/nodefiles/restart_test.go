@@ -120,7 +120,7 @@ func TestRestartCheck(t *testing.T) {
 		{name: "source elsewhere, empty namesake", before: ": >access_key"},
 		{name: "source from a pipe", before: "rm access_key; mkfifo access_key"},
 		{name: "credential for the next start", change: "mv access_key next; sed -i s/access_key/next/ node.yaml"},
-		{name: "old systemd, open key", copies: new(""), change: "chmod 644 access_key", want: "access_key: readable by"},
+		{name: "old systemd, open key", copies: new(""), change: "chmod 644 access_key", want: "access_key: key file: readable by"},
 		{name: "old systemd, no key", copies: new(""), change: "rm access_key", want: "access_key"},
 		{name: "no copies", copies: new("."), change: "sed -i s/spare_key/absent/ node.yaml", want: "absent"},
 

@@ -83,4 +83,8 @@ func TestDoctorWarnsOnlyOfAPolicyFileThatMayHoldAnEdit(t *testing.T) {
 			t.Errorf("after %q, want %q and no redirection:\n%s", step.change, step.want, out)
 		}
 	}
+	s.shell("sed -i 's/file: d}/file: d, follow: true}/' /etc/smppbridge/smppbridged.yaml")
+	if out := s.doctor(); strings.Contains(out, "does not fit") {
+		t.Errorf("want no check of the active policy, which a followed file may replace:\n%s", out)
+	}
 }

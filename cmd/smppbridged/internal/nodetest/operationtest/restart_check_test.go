@@ -43,17 +43,17 @@ func TestUnusableRobotFileIsPostedAsABlockedRestart(t *testing.T) {
 		Want(t, "posts", len(group.With(restartPost)), 1)
 		Want(t, "log lines", strings.Count(s.Logs.String(), restartLogLine), 1)
 
-		_, testResult := s.Ask(http.MethodPost, "/v1/notifications", "{}")
-		WantTexts(t, testResult, "readable by group or others")
-		status, _ := s.Ask(http.MethodGet, "/readyz", "")
-		Want(t, "status of /readyz", status, http.StatusOK)
+		refusal := RootOf(s).Expect(http.StatusBadGateway, "POST /v1/notifications")
+		WantTexts(t, refusal.Field("error"), "readable by group or others")
+		RootOf(s).Expect(http.StatusOK, "GET /readyz")
 		c := s.Bind("test", smpp.Transceiver)
 		c.Receipt(c.MustSubmit(Phone, "hello"))
 
 		Want(t, "error of Chmod", os.Chmod(s.Opts.Notify.URLFile, 0o600), nil)
-		time.Sleep(3 * time.Minute)
+		time.Sleep(5 * time.Minute)
 		Want(t, "gauge after the repair", s.Gauge("smppbridge_restart_blocked"), 0.0)
-		Want(t, "all-clears", len(group.With("恢复】")), 1)
+		Want(t, "all-clears", len(group.With("【告警解除】")), 1)
+		Want(t, "log lines about the repair", strings.Count(s.Logs.String(), "allow a restart again"), 1)
 	})
 }
 
