@@ -142,6 +142,8 @@ func (r *rig) putPolicy(doc string) {
 	if res, err := r.cluster.Apply(put); err != nil || !res.(*store.PolicyResult).OK {
 		r.t.Fatalf("put policy: %v %v", res, err)
 	}
+	// Each call makes a new hash, so a bind that overlaps the loading would be refused.
+	synctest.Wait()
 }
 
 // refusals returns the number of binds that were refused for the given reason. It returns 0 for

@@ -10,8 +10,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/alexedwards/argon2id"
-
 	"smppbridge/bridge"
 	"smppbridge/bridge/statetest"
 	"smppbridge/configs"
@@ -187,8 +185,7 @@ func (f *fleet) commit(cmd store.Command) (store.Result, error) {
 // putPolicy commits doc as the new policy.
 func (f *fleet) putPolicy(doc string) {
 	f.t.Helper()
-	hash, err := argon2id.CreateHash(rigPassword,
-		&argon2id.Params{Memory: 8, Iterations: 1, Parallelism: 1, SaltLength: 16, KeyLength: 32})
+	hash, err := rigHash()
 	if err != nil {
 		f.t.Fatal(err)
 	}

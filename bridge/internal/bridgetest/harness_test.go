@@ -229,11 +229,16 @@ func (r *rig) runSuccessor() (stop func()) {
 // rigPassword is the password of all accounts of promisePolicy.
 const rigPassword = "secret"
 
+// rigHash is the same for every policy, because a new hash refuses the binds that are in progress.
+var rigHash = sync.OnceValues(func() (string, error) {
+	return argon2id.CreateHash(rigPassword,
+		&argon2id.Params{Memory: 8, Iterations: 1, Parallelism: 1, SaltLength: 16, KeyLength: 32})
+})
+
 // putPolicy commits doc as the new policy.
 func (r *rig) putPolicy(doc string) {
 	r.t.Helper()
-	hash, err := argon2id.CreateHash(rigPassword,
-		&argon2id.Params{Memory: 8, Iterations: 1, Parallelism: 1, SaltLength: 16, KeyLength: 32})
+	hash, err := rigHash()
 	if err != nil {
 		r.t.Fatal(err)
 	}
