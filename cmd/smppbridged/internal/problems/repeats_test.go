@@ -14,7 +14,7 @@ import (
 var toldAtTheFirst = strings.Fields(`NodeDown NoLeader LinkMissing OutOfTouch StatesDiffer LeaderTooSlow DiskNearlyFull DiskFull
 	ClusterCertificateExpires CertificateExpires AdminCertificateExpires HTTPCertificateExpires QueueFails UpstreamUnbound
 	MessagesWait NumbersAmbiguous Pumping LoginsFail RouteFails/circuit TemplateDeliversLess
-	RouteStopped TemplateBlocked TemplateWithdrawn TemplateVariablesDiffer CapReached BudgetSpent`)
+	RouteStopped TemplateBlocked TemplateWithdrawn TemplateVariablesDiffer CapReached BudgetSpent RestartBlocked`)
 
 // countsOnce reports whether a gauge of package streak leaves out the repeats among successes.
 func countsOnce(m alerts.Measure) bool {

@@ -17,7 +17,7 @@ import (
 var endsUnproven = map[alerts.Ending][]string{
 	alerts.AfterQuiet: {"LeaderTooSlow/", "Pumping/", "StatesDiffer/undecided"},
 	alerts.WithState: {
-		"NodeDown/", "NoLeader/", "LinkMissing/", "OutOfTouch/", "StatesDiffer/", "DiskNearlyFull/", "DiskFull/",
+		"NodeDown/", "NoLeader/", "LinkMissing/", "OutOfTouch/", "StatesDiffer/", "DiskNearlyFull/", "DiskFull/", "RestartBlocked/",
 		"ClusterCertificateExpires/", "CertificateExpires/", "AdminCertificateExpires/", "HTTPCertificateExpires/",
 		"QueueFails/", "BudgetSpent/", "TextsUnsent/", "TemplateWithdrawn/", "TemplateVariablesDiffer/", "UpstreamUnbound/",
 	},
