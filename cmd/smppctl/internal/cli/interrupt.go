@@ -3,6 +3,7 @@ package cli
 import (
 	"context"
 	"errors"
+	"fmt"
 	"os"
 	"os/signal"
 	"sync/atomic"
@@ -102,6 +103,9 @@ func ExecuteAndTranslate(ctx context.Context, root *cobra.Command) error {
 			return errors.New(sentence)
 		}
 		words = words.ForTerminal()
+		if sudoWouldHelp(err) {
+			return fmt.Errorf("%w\n%s", words.Translate(err), words.Text("mistake.sudo"))
+		}
 	}
 	return words.Translate(err)
 }

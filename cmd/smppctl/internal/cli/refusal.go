@@ -22,14 +22,16 @@ var commonRefusals = map[string]*regexp.Regexp{
 	"mistake.last_node":   regexp.MustCompile(`^the node answers 409 Conflict: no other node accepts messages(.*); start or undrain `),
 }
 
-// missingLogin matches the node's demand for a login, unless the error has further facts or advice.
-var missingLogin = regexp.MustCompile(`^the node answers 401 Unauthorized: no valid login: [^;\n]*$`)
+// missingLogin matches the node's demand for a login, unless more specific advice follows it.
+var missingLogin = regexp.MustCompile(`the node answers 401 Unauthorized: no valid login: [^;\n]*$`)
+
+// sudoWouldHelp reports whether err is a demand for a login that root would not get.
+func sudoWouldHelp(err error) bool {
+	return missingLogin.MatchString(err.Error()) && adminapi.HasAdminSocket(err)
+}
 
 // explainRefusal returns a sentence that replaces a common refusal, or "" for any other error.
 func explainRefusal(words *wording.Language, err error) string {
-	if missingLogin.MatchString(err.Error()) && adminapi.HasAdminSocket(err) {
-		return words.Text("mistake.sudo")
-	}
 	for key, pattern := range commonRefusals {
 		match := pattern.FindStringSubmatch(err.Error())
 		if match == nil {

@@ -1,6 +1,8 @@
 package cli
 
 import (
+	"errors"
+	"fmt"
 	"io"
 	"net/http"
 	"net/http/httptest"
@@ -28,6 +30,7 @@ func TestTerminalAdvisesSudoIfItAvoidsTheLogin(t *testing.T) {
 	Must(os.Chmod(private, 0))
 	t.Cleanup(func() { Must(os.Chmod(private, 0o700)) })
 
+	errOfCommand := errors.New("cannot compare")
 	const noLogin = "no valid login: run `smppctl login`, or send a valid token"
 	for _, tt := range []struct {
 		name   string
@@ -51,7 +54,7 @@ func TestTerminalAdvisesSudoIfItAvoidsTheLogin(t *testing.T) {
 		node := adminapi.Client{Addr: server.URL, Socket: tt.socket}
 		cmd := &cobra.Command{SilenceErrors: true, SilenceUsage: true, RunE: func(*cobra.Command, []string) error {
 			_, err := adminapi.GetStatus.Call(t.Context(), node, adminapi.Empty{}, nil)
-			return err
+			return fmt.Errorf("%w: %w", errOfCommand, err)
 		}}
 		cmd.SetArgs([]string{})
 		cmd.SetOut(io.Discard)
@@ -59,6 +62,9 @@ func TestTerminalAdvisesSudoIfItAvoidsTheLogin(t *testing.T) {
 		err := ExecuteAndTranslate(t.Context(), cmd)
 		if err == nil || strings.Contains(err.Error(), "sudo") != tt.want {
 			t.Errorf("%s: got %v, want an error, with sudo: %t", tt.name, err, tt.want)
+		}
+		if !errors.Is(err, errOfCommand) {
+			t.Errorf("%s: got %v, want it to wrap the error that selects the exit code", tt.name, err)
 		}
 	}
 }
