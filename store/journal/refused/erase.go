@@ -14,7 +14,7 @@ import (
 // gives a cutoff time in Unix ms for each number. Records after the cutoff are kept.
 //
 // If Erase returns nil, the file has no trace of the deleted records. It returns an error if a
-// copy of the file does not fit above Options.Reserve, or if another program reads the file.
+// copy of the file does not fit above Options.Reserve.
 func (l *Log) Erase(until map[string]int64) error {
 	err := l.withFile(func() error {
 		if err := l.write(); err != nil || l.file.conn == nil {

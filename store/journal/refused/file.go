@@ -16,8 +16,13 @@ import (
 // schema creates the tables for the log of refused submits. Times are in Unix ms. Records can
 // be dropped, for example when the file is full. The table "lost" holds the time of each
 // account's newest dropped record.
+//
+// With an exclusive lock, SQLite keeps the index of its write-ahead log in memory instead of a
+// mapped file. A write to a mapped file on a frozen disk cannot be preempted, so the next garbage
+// collection would stop the whole node.
 const schema = `
 PRAGMA busy_timeout = 1000;
+PRAGMA locking_mode = EXCLUSIVE;
 PRAGMA journal_mode = WAL;
 PRAGMA synchronous = NORMAL;
 PRAGMA secure_delete = ON;

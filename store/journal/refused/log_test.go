@@ -170,6 +170,20 @@ func TestCounterHasTheStoredAndTheQueuedRecords(t *testing.T) {
 	r.wantTotal(7, true)
 }
 
+// The comment on schema says how a mapped file can stop the node.
+func TestOpenFileHasNoMappedIndex(t *testing.T) {
+	r := newRig(t)
+	for _, stage := range []string{"new", "reopened"} {
+		r.add(1, stage, "13800138000")
+		r.find(Query{Account: stage}, 1)
+		files, err := filepath.Glob(r.opts.Path + "-*")
+		if err != nil || len(files) != 1 || !strings.HasSuffix(files[0], "-wal") {
+			t.Errorf("files beside the %s database = %v, error = %v; want only the write-ahead log", stage, files, err)
+		}
+		r.restart()
+	}
+}
+
 func TestOldRecordsAreDeleted(t *testing.T) {
 	r := newRig(t)
 	r.add(3, "shop", phone)
