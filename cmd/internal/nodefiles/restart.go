@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"time"
 
 	"smppbridge/configs"
 )
@@ -33,7 +34,7 @@ func NewRestartCheck(file string, cfg *configs.Node) *RestartCheck {
 	if dir := os.Getenv("CREDENTIALS_DIRECTORY"); !isSameFile(dir, filepath.Dir(file)) {
 		r.copies = dir
 	}
-	for _, path := range UsedPaths(cfg) {
+	for _, path := range UsedPaths(withoutOIDC(*cfg)) {
 		if isPipe(path) {
 			r.pipes = append(r.pipes, path)
 		}
@@ -46,19 +47,19 @@ func NewRestartCheck(file string, cfg *configs.Node) *RestartCheck {
 }
 
 // Run rereads the files, and returns the faults that would stop the next start. It blocks for as long
-// as a file does. The argument is the policy that the node uses.
-func (r *RestartCheck) Run(inUse *configs.Policy) error {
+// as a file does. The arguments describe the policy that the node uses.
+func (r *RestartCheck) Run(inUse *configs.Policy, appliedAt time.Time) error {
 	cfg, err := configs.LoadNode(r.file)
 	if err != nil {
 		return err
 	}
-	cfg.HTTP.OIDC.Issuer = "" // Only a login reads its secret.
+	cfg = withoutOIDC(*cfg)
 	c := checker{isEnvironmentKnown: r.isEnvironmentKnown}
+	if err := CheckActivePolicy(cfg, inUse, appliedAt); err != nil {
+		c.faults = append(c.faults, fmt.Errorf("the active policy does not fit %s: %w", r.file, err))
+	}
 	if !cfg.Policy.Follow {
 		cfg.Policy.File = ""
-		if err := cfg.CheckPolicy(inUse); err != nil {
-			c.faults = append(c.faults, fmt.Errorf("the active policy does not fit %s: %w", r.file, err))
-		}
 	}
 	for _, path := range UsedPaths(cfg) {
 		source := r.sourceOf(path)
@@ -74,6 +75,12 @@ func (r *RestartCheck) Run(inUse *configs.Policy) error {
 		}
 	}
 	return c.check(cfg)
+}
+
+// withoutOIDC removes the OIDC secret from the files to check. Only a login reads it, so it cannot stop a start.
+func withoutOIDC(cfg configs.Node) *configs.Node {
+	cfg.HTTP.OIDC.Issuer = ""
+	return &cfg
 }
 
 // isEnvironmentKnown reports whether this process's environment decides if the credentials work. A new

@@ -27,6 +27,7 @@ credentials:
 `
 	sitePolicy = "routes: [{name: main}]\n"
 	follow     = "echo 'policy: {follow: true}' >>node.yaml"
+	oidc       = `sed -i 's|^http:|&\n  oidc: {issuer: "https://id.example", client_id: sms, client_secret_file: oidc_secret, roles: {ops: admin}}|' node.yaml`
 )
 
 // A site is a directory with a node's files. Its subdirectory "copies" is $CREDENTIALS_DIRECTORY.
@@ -83,11 +84,9 @@ func (s site) start() *RestartCheck {
 }
 
 func TestRestartCheck(t *testing.T) {
-	const (
-		oidc    = `sed -i 's|^http:|&\n  oidc: {issuer: "https://id.example", client_id: sms, client_secret_file: absent, roles: {ops: admin}}|' node.yaml`
-		profile = `mkdir .alibabacloud; printf '[default]\ntype=access_key\naccess_key_id=ID\naccess_key_secret=SECRET\n' >.alibabacloud/credentials
-			echo '  home: {source: profile}' >>node.yaml`
-	)
+	const profile = `mkdir .alibabacloud; printf '[default]\ntype=access_key\naccess_key_id=ID\naccess_key_secret=SECRET\n' >.alibabacloud/credentials
+		echo '  home: {source: profile}' >>node.yaml`
+	appliedAt := time.Date(2021, 1, 1, 0, 0, 0, 0, time.UTC)
 	inUse, err := configs.ParsePolicy("policy", []byte("routes: [{name: main}, {name: spare, credentials: spare}]"))
 	if err != nil {
 		t.Fatal(err)
@@ -112,6 +111,8 @@ func TestRestartCheck(t *testing.T) {
 		{name: "empty file that will be followed", change: ": >policy.yaml; " + follow, want: "policy.yaml"},
 		{name: "lost credentials", change: "sed -i /spare/d node.yaml", want: "routes[1].credentials"},
 		{name: "credentials that the followed file drops", before: follow, change: "sed -i /spare/d node.yaml"},
+		{name: "credentials of a version after the followed file", before: follow + "; touch -t 202001010000 policy.yaml",
+			change: "sed -i /spare/d node.yaml", want: "routes[1].credentials"},
 
 		{name: "deleted source", change: "rm access_key", want: "access_key is missing or empty"},
 		{name: "emptied source", change: ": >access_key", want: "access_key is missing or empty"},
@@ -139,9 +140,9 @@ func TestRestartCheck(t *testing.T) {
 			}
 			s.shell(tt.before)
 			check := s.start()
-			s.check(check.Run(inUse))
+			s.check(check.Run(inUse, appliedAt))
 			s.shell(tt.change)
-			err := check.Run(inUse)
+			err := check.Run(inUse, appliedAt)
 			if (err == nil) != (tt.want == "") || !strings.Contains(fmt.Sprint(err), tt.want) {
 				t.Errorf("after %q: got %v, want %q", tt.change, err, tt.want)
 			}
@@ -154,6 +155,15 @@ func TestConfigurationFromAPipeIsNotRechecked(t *testing.T) {
 	s.shell("mkfifo pipe")
 	if NewRestartCheck(s.dir+"/pipe", new(configs.DefaultNode())) != nil {
 		t.Error("got a check, want none")
+	}
+}
+
+// The secret may be on a mount that hangs. A pipe stands for it, because the check records each pipe that it sees.
+func TestStartDoesNotTouchTheOIDCSecret(t *testing.T) {
+	s := newSite(t)
+	s.shell("mkfifo oidc_secret; " + oidc)
+	if seen := s.start().pipes; len(seen) > 0 {
+		t.Errorf("the check has examined %v, want no access", seen)
 	}
 }
 
@@ -170,6 +180,6 @@ func BenchmarkRestartCheck(b *testing.B) {
 	s.shell(follow)
 	check := s.start()
 	for b.Loop() {
-		s.check(check.Run(new(configs.Policy)))
+		s.check(check.Run(new(configs.Policy), time.Now()))
 	}
 }

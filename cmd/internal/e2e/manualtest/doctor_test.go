@@ -83,8 +83,12 @@ func TestDoctorWarnsOnlyOfAPolicyFileThatMayHoldAnEdit(t *testing.T) {
 			t.Errorf("after %q, want %q and no redirection:\n%s", step.change, step.want, out)
 		}
 	}
-	s.shell("sed -i 's/file: d}/file: d, follow: true}/' /etc/smppbridge/smppbridged.yaml")
+	s.shell("cd /etc/smppbridge; sed -i 's/file: d}/file: d, follow: true}/' smppbridged.yaml; touch -t 203701010000 d/policy.yaml")
 	if out := s.doctor(); strings.Contains(out, "does not fit") {
-		t.Errorf("want no check of the active policy, which a followed file may replace:\n%s", out)
+		t.Errorf("want no check of the active policy, which a newer followed file replaces:\n%s", out)
+	}
+	s.shell("touch -t 202001010000 /etc/smppbridge/d/policy.yaml")
+	if out := s.doctor(); !strings.Contains(out, "does not fit") {
+		t.Errorf("want a check of the active policy, which an older followed file does not replace:\n%s", out)
 	}
 }

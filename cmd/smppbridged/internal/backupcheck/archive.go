@@ -63,7 +63,8 @@ func ReadArchive(file string) (Archive, error) {
 	indexOf := func(named string) int {
 		return slices.IndexFunc(entries, func(e entry) bool { return e.is(named, path.Dir(config.name)) })
 	}
-	// A node keeps running after a bad edit of its policy file, but a restored node does not start.
+	// A node keeps running after a bad edit of its policy file. A restored node does not start if it
+	// follows that file, or cannot use its stored policy.
 	// A policy directory is not checked, because it can only be read from a disk.
 	if i := indexOf(node.Policy.File); i >= 0 && !entries[i].isDir {
 		if _, _, err := nodefiles.CheckPolicy(node, entries[i].name, entries[i].content); err != nil {
