@@ -52,5 +52,6 @@ mistake.state: ["--state must be {1} or {2}", "--state 须为 {1} 或 {2}"]
 mistake.time: ["--{1} needs a time such as today, 10:00 or 2026-01-05, or a duration such as 30m or 7d", "--{1} 须为时间（如 今天、10:00、2026-01-05）或时长（如 30m、7d）"]
 mistake.file: ["{1}: no such file or directory", "{1}：文件或目录不存在"]
 
-# On a terminal, this follows the local node's demand for a login.
-mistake.sudo: ["On this node, you can instead run the command with sudo, which needs no login.", "在本节点上，也可以在命令前加 sudo，无需登录。"]
+# The local node's demand for a login, on a terminal.
+mistake.sudo: ["no valid login: run the command with sudo, or run `smppctl login` first", "尚未登录或登录已失效：请在命令前加 sudo，或先运行 `smppctl login`"]
+mistake.sudo_instead: ["On this node, you can instead run the command with sudo, which needs no login.", "在本节点上，只需在命令前加 sudo，无需登录。"]

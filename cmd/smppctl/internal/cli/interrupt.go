@@ -3,7 +3,6 @@ package cli
 import (
 	"context"
 	"errors"
-	"fmt"
 	"os"
 	"os/signal"
 	"sync/atomic"
@@ -104,7 +103,7 @@ func ExecuteAndTranslate(ctx context.Context, root *cobra.Command) error {
 		}
 		words = words.ForTerminal()
 		if sudoWouldHelp(err) {
-			return fmt.Errorf("%w\n%s", words.Translate(err), words.Text("mistake.sudo"))
+			return adviseSudo(words, err)
 		}
 	}
 	return words.Translate(err)

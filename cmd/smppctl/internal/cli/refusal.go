@@ -1,6 +1,8 @@
 package cli
 
 import (
+	"errors"
+	"fmt"
 	"regexp"
 
 	"smppbridge/cmd/internal/adminapi"
@@ -28,6 +30,16 @@ var missingLogin = regexp.MustCompile(`the node answers 401 Unauthorized: no val
 // sudoWouldHelp reports whether err is a demand for a login that root would not get.
 func sudoWouldHelp(err error) bool {
 	return missingLogin.MatchString(err.Error()) && adminapi.HasAdminSocket(err)
+}
+
+// adviseSudo replaces a bare demand for a login. If the command has wrapped the demand, the advice
+// follows instead, because the command's words and exit code must remain.
+func adviseSudo(words *wording.Language, err error) error {
+	isBare := missingLogin.FindString(err.Error()) == err.Error()
+	if isBare {
+		return errors.New(words.Text("mistake.sudo"))
+	}
+	return fmt.Errorf("%w\n%s", words.Translate(err), words.Text("mistake.sudo_instead"))
 }
 
 // explainRefusal returns a sentence that replaces a common refusal, or "" for any other error.

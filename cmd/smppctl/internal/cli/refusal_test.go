@@ -16,3 +16,11 @@ func TestRefusedDrainKeepsTheMembersReasons(t *testing.T) {
 		t.Errorf("got %q, want it to contain %q", got, want)
 	}
 }
+
+func TestBareDemandForALoginGetsOneAdvice(t *testing.T) {
+	err := errors.New("the node answers 401 Unauthorized: no valid login: run `smppctl login`, or send a valid token")
+	const want = "尚未登录或登录已失效：请在命令前加 sudo，或先运行 `smppctl login`"
+	if got := adviseSudo(wording.Languages()["zh"], err); got.Error() != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
