@@ -6,7 +6,6 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
-	"time"
 
 	"smppbridge/bridge"
 	"smppbridge/configs"
@@ -23,26 +22,6 @@ func Policy(cfg *configs.Node) ([]byte, error) {
 	}
 	_, doc, err := CheckPolicy(cfg, file, b)
 	return doc, err
-}
-
-// CheckActivePolicy checks that the next start could use the policy that was applied at appliedAt.
-// It skips a policy that a newer followed file would replace.
-func CheckActivePolicy(cfg *configs.Node, active *configs.Policy, appliedAt time.Time) error {
-	if cfg.Policy.Follow && !IsPolicyOlder(cfg.Policy.File, appliedAt) {
-		return nil
-	}
-	return cfg.CheckPolicy(active)
-}
-
-// IsPolicyOlder reports whether a policy file, or a policy directory with all its files, was last changed before t.
-func IsPolicyOlder(path string, t time.Time) bool {
-	source, _ := configs.ReadPolicySource(path) // The check of the file reports this error.
-	for _, file := range append(source.Files, path) {
-		if info, err := os.Stat(file); err != nil || !info.ModTime().Before(t) {
-			return false
-		}
-	}
-	return true
 }
 
 // SkippedPolicyFiles returns a warning for each file in a policy directory that looks like YAML, but

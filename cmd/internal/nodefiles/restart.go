@@ -8,7 +8,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"time"
 
 	"smppbridge/configs"
 )
@@ -47,15 +46,15 @@ func NewRestartCheck(file string, cfg *configs.Node) *RestartCheck {
 }
 
 // Run rereads the files, and returns the faults that would stop the next start. It blocks for as long
-// as a file does. The arguments describe the policy that the node uses.
-func (r *RestartCheck) Run(inUse *configs.Policy, appliedAt time.Time) error {
+// as a file does. The argument is the policy that the node uses.
+func (r *RestartCheck) Run(inUse *configs.Policy) error {
 	cfg, err := configs.LoadNode(r.file)
 	if err != nil {
 		return err
 	}
 	cfg = withoutOIDC(*cfg)
 	c := checker{isEnvironmentKnown: r.isEnvironmentKnown}
-	if err := CheckActivePolicy(cfg, inUse, appliedAt); err != nil {
+	if err := CheckActivePolicy(cfg, inUse); err != nil {
 		c.faults = append(c.faults, fmt.Errorf("the active policy does not fit %s: %w", r.file, err))
 	}
 	if !cfg.Policy.Follow {

@@ -86,7 +86,9 @@ func (s site) start() *RestartCheck {
 func TestRestartCheck(t *testing.T) {
 	const profile = `mkdir .alibabacloud; printf '[default]\ntype=access_key\naccess_key_id=ID\naccess_key_secret=SECRET\n' >.alibabacloud/credentials
 		echo '  home: {source: profile}' >>node.yaml`
-	appliedAt := time.Date(2021, 1, 1, 0, 0, 0, 0, time.UTC)
+	seen := func(policy string) string {
+		return fmt.Sprintf(`%s; echo "data_dir: $PWD" >>node.yaml; echo %s 2 >%s`, follow, PolicyDigest([]byte(policy)), SeenPolicyName)
+	}
 	inUse, err := configs.ParsePolicy("policy", []byte("routes: [{name: main}, {name: spare, credentials: spare}]"))
 	if err != nil {
 		t.Fatal(err)
@@ -110,9 +112,9 @@ func TestRestartCheck(t *testing.T) {
 		{name: "empty followed file", before: follow, change: ": >policy.yaml", want: "policy.yaml"},
 		{name: "empty file that will be followed", change: ": >policy.yaml; " + follow, want: "policy.yaml"},
 		{name: "lost credentials", change: "sed -i /spare/d node.yaml", want: "routes[1].credentials"},
-		{name: "credentials that the followed file drops", before: follow, change: "sed -i /spare/d node.yaml"},
-		{name: "credentials of a version after the followed file", before: follow + "; touch -t 202001010000 policy.yaml",
-			change: "sed -i /spare/d node.yaml", want: "routes[1].credentials"},
+		{name: "credentials that a newly followed file drops", change: "sed -i /spare/d node.yaml; " + follow},
+		{name: "credentials that the changed file drops", before: seen("routes: []\n"), change: "sed -i /spare/d node.yaml"},
+		{name: "credentials of a version after the followed file", before: seen(sitePolicy), change: "sed -i /spare/d node.yaml", want: "routes[1].credentials"},
 
 		{name: "deleted source", change: "rm access_key", want: "access_key is missing or empty"},
 		{name: "emptied source", change: ": >access_key", want: "access_key is missing or empty"},
@@ -140,9 +142,9 @@ func TestRestartCheck(t *testing.T) {
 			}
 			s.shell(tt.before)
 			check := s.start()
-			s.check(check.Run(inUse, appliedAt))
+			s.check(check.Run(inUse))
 			s.shell(tt.change)
-			err := check.Run(inUse, appliedAt)
+			err := check.Run(inUse)
 			if (err == nil) != (tt.want == "") || !strings.Contains(fmt.Sprint(err), tt.want) {
 				t.Errorf("after %q: got %v, want %q", tt.change, err, tt.want)
 			}
@@ -180,6 +182,6 @@ func BenchmarkRestartCheck(b *testing.B) {
 	s.shell(follow)
 	check := s.start()
 	for b.Loop() {
-		s.check(check.Run(new(configs.Policy), time.Now()))
+		s.check(check.Run(new(configs.Policy)))
 	}
 }

@@ -83,12 +83,27 @@ func TestDoctorWarnsOnlyOfAPolicyFileThatMayHoldAnEdit(t *testing.T) {
 			t.Errorf("after %q, want %q and no redirection:\n%s", step.change, step.want, out)
 		}
 	}
-	s.shell("cd /etc/smppbridge; sed -i 's/file: d}/file: d, follow: true}/' smppbridged.yaml; touch -t 203701010000 d/policy.yaml")
-	if out := s.doctor(); strings.Contains(out, "does not fit") {
-		t.Errorf("want no check of the active policy, which a newer followed file replaces:\n%s", out)
-	}
-	s.shell("touch -t 202001010000 /etc/smppbridge/d/policy.yaml")
-	if out := s.doctor(); !strings.Contains(out, "does not fit") {
-		t.Errorf("want a check of the active policy, which an older followed file does not replace:\n%s", out)
+}
+
+// A followed file replaces that version only if its content has changed, whatever its time.
+func TestDoctorChecksAnOperatorsVersion(t *testing.T) {
+	daemontest.SkipIfShort(t)
+	s := install(t, newSimulator(t))
+	s.shell(`cd /etc/smppbridge; sed -i 's/file: policy.yaml/&, follow: true/' smppbridged.yaml; cp smppbridged.yaml ../without-spare
+sed -i 's/^credentials: {/&spare: {source: file, file: access_key}, /' smppbridged.yaml`)
+	s.start()
+	s.shell(`cd /etc/smppbridge/..; smppctl policy show | sed 's/name: mainland/&, credentials: spare/' >edited.yaml
+smppctl policy apply edited.yaml --yes; cat without-spare >smppbridge/smppbridged.yaml`)
+	for _, step := range []struct {
+		change string
+		fails  bool
+	}{
+		{"touch -t 203701010000 policy.yaml", true},
+		{"echo 'strict_lockout: true' >>policy.yaml; touch -t 202001010000 policy.yaml", false},
+	} {
+		s.shell("cd /etc/smppbridge; " + step.change)
+		if out := s.doctor(); strings.Contains(out, "does not fit") != step.fails {
+			t.Errorf("after %q, want a fault of the active policy: %t\n%s", step.change, step.fails, out)
+		}
 	}
 }

@@ -33,7 +33,7 @@ func (n *Node) repeatRestartCheck(blocked prometheus.Gauge) {
 			return
 		case <-time.After(restartCheckEvery):
 		}
-		err := n.opts.RestartCheck.Run(n.admin.api.Policy(), time.UnixMilli(n.Store.Policy().At))
+		err := n.opts.RestartCheck.Run(n.admin.api.Policy())
 		switch {
 		case errors.Is(err, syscall.EMFILE), errors.Is(err, syscall.ENFILE): // These say nothing about the files.
 		case err != nil:

@@ -1,22 +1,13 @@
 package policychange
 
 import (
-	"crypto/sha256"
 	"fmt"
 	"os"
 	"path/filepath"
 
-	"smppbridge/cmd/internal/policytext"
+	"smppbridge/cmd/internal/nodefiles"
 	"smppbridge/store"
 )
-
-// seenName is a file in the data directory. It has the digest of the followed policy file that the
-// node has last seen, and the policy version at that time.
-const seenName = "followed_policy"
-
-func digestOf(doc []byte) string {
-	return fmt.Sprintf("%x", sha256.Sum256([]byte(policytext.Text(doc))))
-}
 
 // markHandled notes that doc needs no further action, also after a restart.
 func (f *Follower) markHandled(doc []byte, version uint64) {
@@ -25,8 +16,8 @@ func (f *Follower) markHandled(doc []byte, version uint64) {
 		return
 	}
 	// A crash can lose this write. changedWhileStopped then finds the file in the history.
-	path := filepath.Join(f.Config.DataDir, seenName)
-	if err := os.WriteFile(path, fmt.Appendln(nil, digestOf(doc), version), 0o600); err != nil {
+	path := filepath.Join(f.Config.DataDir, nodefiles.SeenPolicyName)
+	if err := os.WriteFile(path, fmt.Appendln(nil, nodefiles.PolicyDigest(doc), version), 0o600); err != nil {
 		f.Log.Warn("cannot record the followed policy file", "err", err)
 	}
 }
@@ -35,11 +26,11 @@ func (f *Follower) markHandled(doc []byte, version uint64) {
 // since the record. An operator may have applied the file, or copied a version into it.
 func (f *Follower) changedWhileStopped(cur store.Policy, doc []byte) bool {
 	var digest string
-	record, _ := os.ReadFile(filepath.Join(f.Config.DataDir, seenName)) // A missing record fails the scan.
+	record, _ := os.ReadFile(filepath.Join(f.Config.DataDir, nodefiles.SeenPolicyName)) // A missing record fails the scan.
 	if _, err := fmt.Sscan(string(record), &digest, &f.version); err != nil {
 		return f.looksEdited(cur, doc)
 	}
-	return digest != digestOf(doc) && f.earlierVersion(doc, cur.Version) < f.version
+	return digest != nodefiles.PolicyDigest(doc) && f.earlierVersion(doc, cur.Version) < f.version
 }
 
 // looksEdited decides for a node that has no record, as after an upgrade. The file must be newer

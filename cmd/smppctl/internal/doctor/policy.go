@@ -34,7 +34,7 @@ func (d *doctor) comparePolicy(ctx context.Context) {
 	if err == nil {
 		d.policySource = []byte(inForce.Document)
 		d.policy = policytext.Parse(d.policySource)
-		d.checkPolicyFits(inForce.At)
+		d.checkPolicyFits()
 	}
 	switch {
 	case d.document == nil:
@@ -42,7 +42,7 @@ func (d *doctor) comparePolicy(ctx context.Context) {
 		d.add(Warn, "policy", d.sprintf("cannot compare %s with the policy in force: %v", file, d.words().CallError(err)), d.sprintf("Run: sudo smppctl doctor"))
 	case policytext.Same(d.document, []byte(inForce.Document)):
 		d.ok("policy", d.sprintf("%s is in force as version %d", file, version))
-	case !d.cfg.Policy.Follow && nodefiles.IsPolicyOlder(file, inForce.At):
+	case !d.cfg.Policy.Follow && isOlder(file, inForce.At):
 		d.inform("policy", d.sprintf("%s differs from version %d, which is in force; the file is older, and only a node without data needs it", file, version))
 	default:
 		d.add(Warn, "policy", d.sprintf("%s differs from version %d, which is in force", file, version), d.differenceAdvice())
@@ -50,11 +50,22 @@ func (d *doctor) comparePolicy(ctx context.Context) {
 }
 
 // checkPolicyFits reports credentials that the active policy needs, and that the configuration has lost.
-func (d *doctor) checkPolicyFits(appliedAt time.Time) {
-	if err := nodefiles.CheckActivePolicy(d.cfg, d.policy, appliedAt); err != nil {
+func (d *doctor) checkPolicyFits() {
+	if err := nodefiles.CheckActivePolicy(d.cfg, d.policy); err != nil {
 		d.add(Fail, "policy", d.sprintf("the active policy does not fit %s: %s", d.File, d.words().Explain(err)),
 			d.sprintf("Before the next restart, restore these credentials, or remove what uses them from the policy."))
 	}
+}
+
+// isOlder reports whether a policy file, or a policy directory with all its files, was last changed before t.
+func isOlder(path string, t time.Time) bool {
+	source, _ := configs.ReadPolicySource(path) // checkPolicy has read it.
+	for _, file := range append(source.Files, path) {
+		if info, err := os.Stat(file); err != nil || !info.ModTime().Before(t) {
+			return false
+		}
+	}
+	return true
 }
 
 // differenceAdvice says how to make the policy file and the policy in force equal. It never advises a
