@@ -21,7 +21,7 @@ FASTGO = GOGC=400 $(GO)
 NODETEST = ./cmd/smppbridged/internal/nodetest
 # These packages start first, so that the other tests run while they wait.
 SLOWEST = $(NODETEST)/... ./cmd/smppbridged ./cluster ./cmd/smppctl ./bridge/internal/bridgetest ./cmd/internal/e2e/hostile ./store ./smpp ./bridge/aliyun \
-	./store/journal ./cmd/internal/e2e/manualtest ./cmd/interop ./cmd/smppload
+	./store/journal ./cmd/internal/e2e/manualtest ./cmd/interop ./cmd/smppload ./cmd/smppbridged/internal/notify ./cmd/smppctl/internal/onboard/importer
 # Without LONG=1, these packages are not even compiled. Their tests are long, or belong to other targets.
 LONG_ONLY = $(addprefix ./cmd/internal/e2e/,backuptest hostile consoletest monitoringtest releasedtest setuptest uploadbench) \
 	./cmd/smppbridged/internal/simulation ./cmd/clustertest ./cmd/interop
@@ -57,7 +57,7 @@ LINT_RUN = BROWSERSLIST='chrome 69, firefox 68' NODE_PATH=$(abspath $(LINT))/nod
 LIQUID_VERSION = 10.26.0
 LIQUID = $(BIN)/liquid-$(LIQUID_VERSION)/node_modules/liquidjs
 
-.PHONY: go-version install package image package-test build programs macos-check vulncheck test root-test released history simulate race race-build check fmt vet staticcheck imports demo run manual interop cluster-test setup-test monitoring-test console-test browser-check bench fuzz clean
+.PHONY: go-version install package image package-test build programs macos-check vulncheck test root-test released history simulate race race-build check fmt vet staticcheck imports demo run manual interop cluster-test setup-test monitoring-test healthy-test console-test browser-check bench fuzz clean
 
 # The licence texts are collected with the build, because the root who installs them may have no Go.
 # A missing text stops only a package or an image.
@@ -93,8 +93,9 @@ image: go-version
 	GO='$(GO)' ENGINE='$(ENGINE)' systemd/package/image.sh
 
 # "BOX FOLDER COMMAND" must run COMMAND as root in a throwaway Debian with systemd and acl, in a copy of FOLDER.
+# REUSE_PACKAGE=1 tests the package that is already in bin/dist.
 BOX ?= .ci/box
-package-test: package $(RELEASED_DAEMON) $(RELEASED_PACKAGE)
+package-test: $(if $(REUSE_PACKAGE),,package) $(RELEASED_DAEMON) $(RELEASED_PACKAGE)
 	rm -rf $(BIN)/box && mkdir $(BIN)/box
 	cp $(BIN)/dist/*_amd64.deb $(BIN)/aliyunsim systemd/package/test* $(BIN)/box/
 ifneq ($(RELEASED),)
@@ -122,6 +123,8 @@ setup-test: build
 
 monitoring-test: programs $(LIQUID)
 	$(GO) test -vet=off -count=1 -v -parallel 5 -exec $(abspath cmd/internal/e2e/monitoringtest/run.sh) ./cmd/internal/e2e/monitoringtest -bin $(abspath $(BIN)) -liquid $(abspath $(LIQUID)) $(TESTFLAGS)
+
+healthy-test: go-version
 	$(GOTEST) -count=1 $(NODETEST)/volumetest -run TestHealthySite -promtool promtool $(TESTFLAGS)
 
 $(LIQUID):

@@ -29,7 +29,7 @@ const healthyMinutes = 8 * 60
 var diskAlerts = regexp.MustCompile(`Smppbridge(DiskNearlyFull|JournalOutgrowsDisk)`)
 
 // A node from "smppctl init" sends a notification and a code each minute, through a realistic provider.
-// Eight hours cost a minute of CPU time, so only "make monitoring-test" plays them all.
+// Eight hours cost a minute of CPU time, so only "make healthy-test" plays them all.
 func TestHealthySiteHasNoWarning(t *testing.T) {
 	daemontest.SkipIfShort(t)
 	minutes := 20
