@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"net"
 	"net/http"
@@ -66,11 +65,13 @@ func (k kannel) run(ctx context.Context, j job, emit func(event), work func(*kan
 	if err != nil {
 		return err
 	}
-	defer sms.stop()
+	defer sms.kill()
 	if err := work(r, ctx); err != nil {
 		return err
 	}
-	return errors.Join(sms.stop(), bearer.stop())
+	// smsbox sometimes hangs after SIGTERM. Only bearerbox must stop cleanly, because it sends the unbinds.
+	sms.kill()
+	return bearer.stop()
 }
 
 // work waits for Kannel to bind, submits every message and waits for the outcomes.

@@ -64,6 +64,12 @@ func (s *server) stop() error {
 	return s.err
 }
 
+// kill sends SIGKILL and waits for the program to exit.
+func (s *server) kill() {
+	_ = s.cmd.Process.Kill() // The program may have exited already.
+	<-s.ended
+}
+
 // poll waits until the condition is true or ctx ends.
 func poll(ctx context.Context, is func() bool) error {
 	tick := time.NewTicker(50 * time.Millisecond)
