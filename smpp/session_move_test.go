@@ -2,6 +2,7 @@ package smpp_test
 
 import (
 	"log/slog"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -17,6 +18,8 @@ type moveRig struct {
 	t       *testing.T
 	backend *backend
 	server  *smpp.Server
+	// throttled counts the calls of Config.Throttled.
+	throttled *atomic.Int32
 }
 
 func (r moveRig) submit() { r.Send(&smpp.SubmitSM{DestinationAddr: "13900000000", ShortMessage: "x"}) }
@@ -46,13 +49,15 @@ func testMove(t *testing.T, accepted int, play func(moveRig)) { testMoveOf(t, "t
 func testMoveOf(t *testing.T, systemID string, accepted int, play func(moveRig)) {
 	synctest.Test(t, func(t *testing.T) {
 		b, l := newBackend(), smpptest.NewListener()
-		server := smpp.NewServer(smpp.Config{Log: slog.New(slog.DiscardHandler)}, b)
+		throttled := new(atomic.Int32)
+		count := func(*smpp.Session, smpp.PDU) { throttled.Add(1) }
+		server := smpp.NewServer(smpp.Config{Log: slog.New(slog.DiscardHandler), Throttled: count}, b)
 		go func() { _ = server.Serve(t.Context(), l) }()
 		conn, err := l.Dial()
 		if err != nil {
 			t.Fatal(err)
 		}
-		r := moveRig{smpptest.New(t, conn), t, b, server}
+		r := moveRig{smpptest.New(t, conn), t, b, server, throttled}
 		r.MustBind(smpp.Transceiver, systemID, "secret")
 		server.MoveClients(true)
 		play(r)
@@ -74,6 +79,20 @@ func TestMoveAcceptsNothingFromClosedESME(t *testing.T) {
 	testMove(t, 0, func(r moveRig) {
 		r.submitAfterUnbind()
 		r.Close()
+	})
+}
+
+// The ESME ignores the enquire_link, so the held requests are throttled in the end.
+func TestMoveReportsAHeldSubmitOnce(t *testing.T) {
+	testMove(t, 0, func(r moveRig) {
+		r.submitAfterUnbind()
+		r.Send(&smpp.CancelSM{MessageID: "1"})
+		r.Timeout = time.Hour
+		r.wantResponse(smpp.StatusThrottled)
+		r.Expect(smpp.CancelSMRespID)
+		if got := r.throttled.Load(); got != 1 {
+			r.t.Errorf("calls of Config.Throttled = %d, want 1", got)
+		}
 	})
 }
 

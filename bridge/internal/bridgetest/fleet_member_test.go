@@ -74,7 +74,7 @@ func (m *member) run() {
 	if err := b.Announce(ctx); err != nil {
 		t.Fatal(err)
 	}
-	srv := smpp.NewServer(smpp.Config{SystemID: m.id, Log: m.logs.logger()}, b)
+	srv := smpp.NewServer(smpp.Config{SystemID: m.id, Log: m.logs.logger(), Throttled: b.Throttled}, b)
 	m.server = srv
 	m.serve = func(l net.Listener) {
 		served.Go(func() {
