@@ -2,6 +2,7 @@ package tencentsim
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -41,7 +42,7 @@ type push struct {
 type Reply struct {
 	Phone    string `json:"phone"` // starts with "+" and the country code
 	Text     string `json:"text"`
-	SignName string `json:"sign"`
+	SignName string `json:"sign"` // default: the signature of the latest SMS to the phone, or else the account's first
 	Extend   string `json:"extend"`
 }
 
@@ -53,11 +54,24 @@ func (s *Server) Receive(r Reply) error {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	r.SignName = cmp.Or(r.SignName, s.answeredSignature(r.Phone))
 	now := s.cfg.Now().Unix()
 	country, number := splitPhone(r.Phone)
 	s.enqueue(push{isReply: true, entry: object{"nationcode": country, "mobile": number, "text": r.Text, "sign": r.SignName, "extend": r.Extend, "time": now}})
 	s.replyQueue = appendBounded(s.replyQueue, object{"PhoneNumber": r.Phone, "ReplyContent": r.Text, "SignName": r.SignName, "ExtendCode": r.Extend, "ReplyTime": now})
 	return nil
+}
+
+// answeredSignature returns the signature that Tencent Cloud would name in a reply from the phone.
+// The caller must hold s.mu.
+func (s *Server) answeredSignature(phone string) string {
+	if sent := s.byPhone[phone]; len(sent) > 0 {
+		return sent[len(sent)-1].signName
+	}
+	if len(s.cfg.Signatures) > 0 {
+		return s.cfg.Signatures[0].Name
+	}
+	return ""
 }
 
 // SetCallbackURL changes the URL that receives delivery reports and replies from phones.

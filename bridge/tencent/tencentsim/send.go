@@ -34,6 +34,7 @@ type SMS struct {
 	Code           string    `json:"code"` // the carrier's status code in the delivery report
 	SentAt         time.Time `json:"sent_at"`
 
+	signName string
 	listedAt time.Time // when the delivery report becomes visible to queries
 }
 
@@ -163,7 +164,7 @@ func (s *Server) checkPhone(phone, text string) string {
 func (s *Server) record(c *call, phone, text string) string {
 	m := &SMS{
 		SerialNo: fmt.Sprintf("5000:%028d", rand.Uint64()), Phone: phone, Text: text, SenderID: c.SenderID,
-		SessionContext: c.SessionContext, Code: cmp.Or(s.cfg.Undeliverable[phone], "DELIVRD"), SentAt: s.cfg.Now(),
+		SessionContext: c.SessionContext, Code: cmp.Or(s.cfg.Undeliverable[phone], "DELIVRD"), SentAt: s.cfg.Now(), signName: c.SignName,
 	}
 	if len(s.ledger) == maxEntries {
 		oldest := s.ledger[0].Phone
