@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"smppbridge/bridge/provider"
 	"smppbridge/configs"
 )
 
@@ -44,6 +45,27 @@ func TestIncomingOwner(t *testing.T) {
 		// All dest_codes here begin with 1069.
 		if got, want := p.IncomingOwners.isServiceNumber(tt.dest), strings.HasPrefix(tt.dest, "1069"); got != want {
 			t.Errorf("isServiceNumber(%s) = %v, want %v", tt.dest, got, want)
+		}
+	}
+}
+
+func TestRepliesToSource(t *testing.T) {
+	const cmpp = configs.ProtocolCMPP
+	for _, tt := range []struct {
+		name     string
+		account  configs.Account
+		destCode string
+		want     bool
+	}{
+		{"SMPP", configs.Account{}, "42", false},
+		{"SMPP without a number", configs.Account{}, "", true},
+		{"CMPP", configs.Account{Protocol: cmpp}, "42", true},
+		{"CMPP with a webhook", configs.Account{Protocol: cmpp, Webhook: "http://127.0.0.1:1"}, "42", false},
+		{"CMPP with ignore_replies", configs.Account{Protocol: cmpp, Incoming: configs.Incoming{IgnoreReplies: true}}, "42", false},
+	} {
+		a := Account{Account: tt.account}
+		if got := a.repliesToSource(&provider.IncomingMessage{DestCode: tt.destCode}); got != tt.want {
+			t.Errorf("%s: repliesToSource = %t, want %t", tt.name, got, tt.want)
 		}
 	}
 }

@@ -2,6 +2,7 @@ package operationtest
 
 import (
 	"context"
+	"slices"
 	"testing"
 	"time"
 
@@ -9,6 +10,7 @@ import (
 	"smppbridge/cmd/internal/adminapi"
 	. "smppbridge/cmd/smppbridged/internal/nodetest"
 	"smppbridge/cmd/smppbridged/internal/problems"
+	"smppbridge/configs"
 	"smppbridge/smpp"
 )
 
@@ -51,6 +53,20 @@ func TestProblemsNameTheAccountWhoseReceiptsWait(t *testing.T) {
 		})
 		if ListsProblem(Decoded[adminapi.Problems](s, "/v1/problems"), "ReceiptsWait", "test") {
 			t.Error("a new receipt is listed as a problem")
+		}
+
+		sendsOnly := func() *configs.Policy {
+			p := *s.PolicyInUse.Load()
+			p.Accounts = slices.Clone(p.Accounts)
+			for i := range p.Accounts {
+				p.Accounts[i].Bind.Types = []string{"transmitter"}
+				p.Accounts[i].Incoming.DestCodes = nil
+			}
+			return &p
+		}
+		later = problems.New(problems.Options{Cluster: sevenHoursLater{s.Cluster}, Store: s.Store, Metrics: s.Registry, Pauses: s.Bridge.Brakes, Policy: sendsOnly})
+		if list, err := later.List(t.Context()); err != nil || ListsProblem(list, "ReceiptsWait", "test") {
+			t.Errorf("problems of an account that only sends = %v, %v; want no ReceiptsWait", list.Problems, err)
 		}
 	})
 }
