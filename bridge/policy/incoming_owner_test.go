@@ -6,6 +6,7 @@ import (
 
 	"smppbridge/bridge/provider"
 	"smppbridge/configs"
+	"smppbridge/store"
 )
 
 // An incoming SMS goes to the ESME account that lists the exact destination number. Without an
@@ -66,6 +67,44 @@ func TestRepliesToSource(t *testing.T) {
 		a := Account{Account: tt.account}
 		if got := a.repliesToSource(&provider.IncomingMessage{DestCode: tt.destCode}); got != tt.want {
 			t.Errorf("%s: repliesToSource = %t, want %t", tt.name, got, tt.want)
+		}
+	}
+}
+
+func TestReplyPrefersTheSMSThatHadItsSignature(t *testing.T) {
+	const policy = `
+signatures: [测试]
+templates:
+  - {code: SMS_1, class: notice, text: "hello ${name}", tencent: {id: 71}}
+  - {code: SMS_2, class: notice, text: "bye ${name}", tencent: {id: 72, signature: 腾讯}}
+routes:
+  - {name: qq, kind: tencent, tencent: {app_id: 14}}
+`
+	doc, err := configs.ParsePolicy("test", []byte(policy+`accounts: [{system_id: a, sign_name: 测试, password_hash: "`+testHash+`"}]`))
+	if err != nil {
+		t.Fatal(err)
+	}
+	p, err := compile(1, doc)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, tt := range []struct{ sign, route, sent, want string }{
+		{"测试", "qq", "SMS_2 SMS_1", "SMS_1"},
+		{"测试", "qq", "SMS_2", "SMS_2"},
+		{"", "qq", "SMS_2 SMS_1", "SMS_2"},
+		{"腾讯", "qq", "SMS_1 SMS_2", "SMS_2"},
+		{"腾讯", "qq", "SMS_REMOVED", ""},
+		{"腾讯", "removed", "SMS_2", ""},
+	} {
+		var sent []store.SentMessage
+		for code := range strings.FieldsSeq(tt.sent) {
+			m := store.Message{Account: "a", SignName: "测试", Source: store.Address{Addr: code}}
+			sent = append(sent, store.SentMessage{Message: m, Route: tt.route, Template: code})
+		}
+		sent = p.answerable(sent, tt.sign, fieldNow)
+		got := p.answeredSource(p.Accounts["a"], sent, &provider.IncomingMessage{SignName: tt.sign}).Addr
+		if got != tt.want {
+			t.Errorf("reply to %s after %s on route %s: got %v, want %s", tt.sign, tt.sent, tt.route, got, tt.want)
 		}
 	}
 }
