@@ -186,6 +186,74 @@ func TestSlowLeaderHandsOver(t *testing.T) {
 	}
 }
 
+// awaitCheck sleeps until the nodes' next check of their disks, and returns its time.
+func awaitCheck() time.Time {
+	next := time.Now().Truncate(time.Second).Add(time.Second)
+	time.Sleep(time.Until(next))
+	return next
+}
+
+// Syncs of a constant duration can keep step with the leader's checks, so that all its attempts to
+// hand over meet the same moment of a write.
+func TestSteadilySlowLeaderHandsOverInEveryPhase(t *testing.T) {
+	const ms = time.Millisecond
+	for _, sync := range []time.Duration{500 * ms, 1000 * ms, 1500 * ms, 2000 * ms} {
+		for phase := 100 * ms; phase < time.Second; phase += 200 * ms {
+			faketime.Run(t, fmt.Sprintf("%v per sync, phase %v", sync, phase), func(t *testing.T) {
+				s := newDiskSite(t, 3)
+				awaitCheck()
+				time.Sleep(phase)
+				s.disks[0].slow(sync)
+				// Like a Begin, each command waits for its append and then for its commit.
+				s.clients.Go(func() {
+					for s.ctx.Err() == nil && s.Node(0).IsLeader() {
+						_, _ = s.Node(0).Propose(s.ctx, &store.Close{}) // A handover can make it fail.
+					}
+				})
+				// The third append makes the usual sync time slow, and the first attempt follows within 6 s.
+				limit := 7*sync + 7*time.Second
+				time.Sleep(limit)
+				if got := s.elections(); got != 1 || s.Node(0).IsLeader() {
+					t.Errorf("%d elections within %v, want one handover", got, limit)
+				}
+			})
+		}
+	}
+}
+
+// The leader remembers slow appends, but only one commit can confirm that its disk is still slow.
+func TestOnlyARecentSlowCommitConfirmsTheDelay(t *testing.T) {
+	const ms = time.Millisecond
+	const sync = 300 * ms
+	const attempt = 6 * time.Second // the sixth slow check
+	for name, tt := range map[string]struct {
+		begins, lasts time.Duration // of the commit
+		elections     uint64
+	}{
+		"recent and slow":              {attempt - 1100*ms, 550 * ms, 1},
+		"before the previous check":    {attempt - 2100*ms, 550 * ms, 0},
+		"too short for two slow syncs": {attempt - 1100*ms, 450 * ms, 0},
+	} {
+		faketime.Run(t, name, func(t *testing.T) {
+			s := newDiskSite(t, 3)
+			time.Sleep(2 * time.Second) // The leader's first tasks write to the log.
+			began := awaitCheck()
+			s.disks[0].slow(sync, cluster.LogWrite, cluster.StableWrite)
+			for seq := range uint64(5) {
+				s.Propose(acceptText(seq + 1))
+			}
+			time.Sleep(time.Until(began.Add(tt.begins - sync)))
+			s.disks[0].slow(sync)
+			time.AfterFunc(sync+tt.lasts, func() { s.disks[0].slow(0) })
+			s.Propose(&store.Close{}) // Its append ends before the fifth check.
+			time.Sleep(4 * time.Second)
+			if got := s.elections(); got != tt.elections {
+				t.Errorf("%d elections, want %d", got, tt.elections)
+			}
+		})
+	}
+}
+
 func TestSlowLeaderStays(t *testing.T) {
 	const long = 15 * time.Second
 	refuse := func(context.Context, string, []byte) ([]byte, error) { return nil, errors.New("unknown subject") }
