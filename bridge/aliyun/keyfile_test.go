@@ -1,8 +1,10 @@
 package aliyun
 
 import (
+	"os"
 	"strings"
 	"testing"
+	"time"
 
 	"golang.org/x/text/encoding"
 	"golang.org/x/text/encoding/simplifiedchinese"
@@ -88,4 +90,24 @@ func TestKeyIDHashIgnoresOtherCredentials(t *testing.T) {
 	if hash := KeyIDHash(remote); hash != "" || remote.calls > 0 {
 		t.Errorf("KeyIDHash = %q after %d calls of Keys, want no hash and no call", hash, remote.calls)
 	}
+}
+
+// Like chown, which needs root, this repair changes neither the file's time, size nor mode.
+func TestKeyFileIsReadAgainAfterAnError(t *testing.T) {
+	dir := t.TempDir()
+	now := time.Unix(1e9, 0)
+	write := func(text string) string {
+		path := writeKeyFile(t, dir, text, 0o600)
+		if err := os.Chtimes(path, now, now); err != nil {
+			t.Fatal(err)
+		}
+		return path
+	}
+	f := &keyFile{path: write("id secret"), parse: parseKeys, now: func() time.Time { return now }}
+	if _, err := f.Keys(); err == nil {
+		t.Fatal("a file with one line was accepted")
+	}
+	write("id\nsecret")
+	now = now.Add(recheckKeyFile)
+	wantKeys(t, f, "id", "secret", "")
 }
