@@ -23,7 +23,7 @@ const checkInterval = 10 * time.Second
 // Errors for files that are readable but unusable.
 var (
 	errNoCA    = textfile.Errorf("no certificate in it")
-	errOpenKey = textfile.Errorf("others can read it; make it 0600")
+	errOpenKey = textfile.Errorf("others can read it; make it 0600, or 0640 with owner root and the node's own group")
 )
 
 // A file is a watched path, with a description for error messages.

@@ -58,6 +58,15 @@ func (s *Service) shareCommand(file string) string {
 	return fmt.Sprintf("chown root:%s %s && chmod 0640 %[2]s", s.User.GroupName(), targetWord(file))
 }
 
+// shareSecretCommand is like shareCommand, for a file that must be private. Root's commands accept no
+// other group than the packaged user's, so another user must own the file.
+func (s *Service) shareSecretCommand(file string) string {
+	if s.UserName == runas.ServiceUser {
+		return s.shareCommand(file)
+	}
+	return fmt.Sprintf("chown %s: %s && chmod 0400 %[2]s", s.UserName, targetWord(file))
+}
+
 // targetWord returns the shell word for the place that path leads to. A command that changes an owner
 // must show what it changes.
 func targetWord(path string) string { return wording.ShellWord(unit.Resolve(path)) }
@@ -104,6 +113,7 @@ func (d *doctor) checkService() {
 	if d.Service.Unit.Systemd == 0 {
 		result = Warn // Another user may run the node.
 	}
+	d.checkCopies()
 	for _, file := range d.serviceFiles() {
 		d.tryFile(result, file, unix.R_OK)
 	}
@@ -137,22 +147,40 @@ func (d *doctor) runsWithoutService() bool {
 	return isForeign && !s.Enabled && s.Unit.Managed(d.cfg.DataDir) == ""
 }
 
-// serviceFiles returns the files that the service opens by itself. For the others, it checks that
-// systemd passes them.
+// checkCopies reports each credential that the configuration expects from systemd, and that the unit omits.
+func (d *doctor) checkCopies() {
+	dir, _ := filepath.Abs(filepath.Dir(d.File)) // The file has been read.
+	for _, file := range nodefiles.UsedPaths(d.written) {
+		name := filepath.Base(file)
+		if configs.IsUnresolved(file) && d.Service.Unit.Omits(name) {
+			line := "LoadCredential=" + name + ":" + filepath.Join(dir, name)
+			d.add(Fail, "configuration", d.sprintf("the service's user cannot read %s", file), d.sprintf(editAdvice, line))
+		}
+	}
+}
+
+// serviceOpens reports whether systemd runs the node, and the node reads the file itself instead of a copy.
+func (d *doctor) serviceOpens(file string) bool {
+	if d.Service == nil || d.Service.Unit.Systemd == 0 || d.runsWithoutService() {
+		return false
+	}
+	if !filepath.IsAbs(file) {
+		file, _ = filepath.Abs(file) // After an error, it matches no file.
+	}
+	return slices.Contains(d.serviceFiles(), file)
+}
+
+// serviceFiles returns the files that the service opens by itself.
 func (d *doctor) serviceFiles() (files []string) {
 	dir, _ := filepath.Abs(filepath.Dir(d.File)) // The file has been read.
 	for _, file := range append(nodefiles.UsedPaths(d.written), filepath.Base(d.File)) {
-		name := filepath.Base(file)
 		switch {
 		case filepath.IsAbs(file):
 			files = append(files, file)
 		case !configs.IsUnresolved(file):
 			files = append(files, filepath.Join(dir, file))
 		case d.Service.Unit.ReadsOwnSecrets():
-			files = append(files, filepath.Join(dir, name))
-		case d.Service.Unit.Omits(name):
-			line := "LoadCredential=" + name + ":" + filepath.Join(dir, name)
-			d.add(Fail, "configuration", d.sprintf("the service's user cannot read %s", file), d.sprintf(editAdvice, line))
+			files = append(files, filepath.Join(dir, filepath.Base(file)))
 		}
 	}
 	if policy, _ := filepath.Abs(d.cfg.Policy.File); slices.Contains(files, policy) {

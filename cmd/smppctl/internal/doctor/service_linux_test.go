@@ -231,6 +231,87 @@ func TestOnlyTheServicesNodeGetsAChown(t *testing.T) {
 	}
 }
 
+// openFiles has a configuration with several secret files. All of them are readable for all.
+const openFiles = `
+mkdir other
+touch robot secret key second tls.crt tls.key other/key
+cat >node.yaml <<END
+data_dir: $PWD/data
+smpp: {tls: {listen: "127.0.0.1:1", cert_file: tls.crt, key_file: tls.key}}
+api: {listen: "127.0.0.1:2", tls: {cert_file: tls.crt, key_file: tls.key}}
+http: {listen: "127.0.0.1:3", tls: {cert_file: tls.crt, key_file: tls.key}}
+callback: {listen: "127.0.0.1:4", secret_file: secret}
+notify: {url_file: robot}
+credentials:
+  default: {source: file, file: \$CREDENTIALS_DIRECTORY/key}
+  second: {source: file, file: second}
+END
+chmod -R a+rX .
+`
+
+func TestAdviceForASecretLetsTheServiceStart(t *testing.T) {
+	const (
+		closeSecret = "Run chmod 0600 on the file."
+		closeKey    = "make it 0600"
+		copyKey     = `sed -i 's,key_file: ,&$CREDENTIALS_DIRECTORY/,' node.yaml`
+	)
+	share := func(file string) string { return fmt.Sprintf("Run: chown root:4242424 %s && chmod 0640 %[1]s", file) }
+	for name, tt := range map[string]struct {
+		systemd      int
+		user, change string
+		file, want   string // Each finding that names the file has the wanted text.
+	}{
+		"robot":                       {systemd: 252, file: "./robot", want: share("./robot")},
+		"robot without systemd":       {file: "./robot", want: closeSecret},
+		"robot of another user":       {systemd: 252, user: "sms", file: "./robot", want: "Run: chown sms: ./robot && chmod 0400 ./robot"},
+		"robot named like a copy":     {systemd: 252, change: `sed -i "s,: robot,: $PWD//other/key," node.yaml`, file: "other/key", want: share("./other/key")},
+		"missing robot":               {systemd: 252, change: "rm robot", file: "./robot", want: "robot in ./robot.\n" + share("./robot")},
+		"missing robot, no systemd":   {change: "rm robot", file: "./robot", want: "robot in ./robot, with mode 0600."},
+		"callback secret":             {systemd: 252, file: "./secret", want: share("./secret")},
+		"AccessKey":                   {systemd: 252, file: "./second", want: share("./second")},
+		"copied AccessKey":            {systemd: 247, file: "./key", want: closeSecret},
+		"AccessKey before the copies": {systemd: 246, file: "./key", want: share("./key")},
+		"TLS key":                     {systemd: 252, file: "./tls.key", want: share("./tls.key")},
+		"TLS key without systemd":     {file: "./tls.key", want: closeKey},
+		"copied TLS key":              {systemd: 252, change: copyKey, file: "./tls.key", want: closeKey},
+		"TLS key copied and opened":   {systemd: 252, change: strings.Replace(copyKey, "'s", "'/^api/s", 1), file: "./tls.key", want: share("./tls.key")},
+		"private, empty TLS key":      {systemd: 252, change: "chmod 0640 tls.key", file: "./tls.crt", want: "to PEM files"},
+		"missing certificate":         {systemd: 252, change: "rm tls.crt", file: "./tls.crt", want: "no such file"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			dir := unit.Resolve(t.TempDir())
+			shell(t, dir, openFiles+tt.change)
+			d := doctor{Options: Options{File: filepath.Join(dir, "node.yaml"), Service: &Service{
+				Unit:     unit.Parse(fmt.Sprint("systemd ", tt.systemd), ""),
+				User:     runas.User{Group: 4242424},
+				UserName: cmp.Or(tt.user, runas.ServiceUser),
+				Active:   true,
+			}}}
+			if !d.checkConfiguration() {
+				t.Fatal(d.findings)
+			}
+			d.findings = nil
+			d.checkCertificates()
+			d.checkSecrets()
+			found := false
+			for _, f := range d.findings {
+				got := strings.ReplaceAll(f.Text+" "+f.Advice, dir, ".")
+				if !strings.Contains(got, tt.file) {
+					continue
+				}
+				found = true
+				contradicts := strings.Contains(got, "chown") && strings.Contains(got, "0600")
+				if !strings.Contains(got, tt.want) || contradicts {
+					t.Errorf("got %q, want %q and only one mode", got, tt.want)
+				}
+			}
+			if !found {
+				t.Errorf("no finding names %s: %v", tt.file, d.findings)
+			}
+		})
+	}
+}
+
 func TestFilesThatCannotBeTriedAreNotCalledFine(t *testing.T) {
 	d := doctor{Options: Options{Service: &Service{User: runas.User{ID: -1}, Active: true}}}
 	d.checkService()

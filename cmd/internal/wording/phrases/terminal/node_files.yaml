@@ -52,7 +52,7 @@
 # Certificates.
 'read TLS %s: %w': '无法读取 TLS 文件（%s）：%w'
 '%s: mode %04o: %w': '%s 的权限为 %04o：%w'
-'others can read it; make it 0600': '其他用户可以读取该文件，请改为 0600'
+'others can read it; make it 0600, or 0640 with owner root and the node''s own group': '其他用户可以读取该文件；请将权限改为 0600，或者改为 0640 并将属主设为 root、属组设为节点自己的组'
 'TLS certificate %s and key %s: %w': 'TLS 证书 %s 和私钥 %s 无法使用，请确认两者都是 PEM 格式且相互配对。%w'
 'TLS certificate %s: %w': 'TLS 证书 %s 无法解析。%w'
 'TLS certificate %s: other nodes would refuse it as a %s certificate: %w': '其他节点不会接受 TLS 证书 %s（用途：%s），请检查它的签发者、名称、用途和有效期。%w'
