@@ -69,7 +69,7 @@ func TestDoctorWarnsOnlyOfAPolicyFileThatMayHoldAnEdit(t *testing.T) {
 	s.start()
 	s.shell("smppctl account set lab rate=99 --yes")
 	for _, step := range []struct{ change, want string }{
-		{"touch -t 202001010000 policy.yaml", `ok .* differs from version 2.*the file is older`},
+		{"touch -t 202001010000 policy.yaml", `ok .* differs from version 2.*the file is older, but keep it, because config check needs it`},
 		{"touch -t 203701010000 policy.yaml", `warn .* differs from version 2`},
 		{"mkdir d; mv policy.yaml d; touch -t 202001010000 d; sed -i 's/policy.yaml/d/' smppbridged.yaml", `warn .* differs from version 2`},
 		{"touch -t 202001010000 d/policy.yaml", `ok .* the file is older`},
