@@ -81,3 +81,27 @@ func TestSlowAPINeedsAShareAndANumberOfCalls(t *testing.T) {
 		}
 	}
 }
+
+func TestRejectedCallsNeedAShareAndANumber(t *testing.T) {
+	needPrograms(t)
+	for name, c := range map[string]struct {
+		rejectedOnA, rejectedOnB, accepted int // in the eighth minute
+		warns                              bool
+	}{
+		"one of four":        {1, 0, 3, false},
+		"two of two":         {2, 0, 0, false},
+		"three of 29":        {3, 0, 26, true},
+		"three of 31":        {3, 0, 28, false},
+		"three on two nodes": {2, 1, 0, true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			const counter = `smppbridge_bridge_outcomes_total{route="r",instance=%q,outcome=%q}`
+			step := func(calls int) string { return fmt.Sprintf("0x7 %dx2", calls) }
+			wantCondition(t, "CallsRejected", map[string]string{
+				fmt.Sprintf(counter, "a", "rejected"): step(c.rejectedOnA),
+				fmt.Sprintf(counter, "b", "rejected"): step(c.rejectedOnB),
+				fmt.Sprintf(counter, "a", "accepted"): step(c.accepted),
+			}, "10m", c.warns)
+		})
+	}
+}
