@@ -15,6 +15,24 @@ import (
 func decodeParts(t *testing.T, all *textSet, n int64) (string, []*smpp.SubmitSM) {
 	t.Helper()
 	var text strings.Builder
+	pdus := submitsOf(t, all, n)
+	for i, sm := range pdus {
+		_, octets, _, err := sm.Segment()
+		if err != nil {
+			t.Fatalf("part %d: %v", i, err)
+		}
+		piece, err := smpp.DecodeText(sm.DataCoding, smpp.AlphabetGSM7, octets)
+		if err != nil {
+			t.Fatalf("part %d: %v", i, err)
+		}
+		text.WriteString(piece)
+	}
+	return text.String(), pdus
+}
+
+// submitsOf returns the submit_sm of each part of message n.
+func submitsOf(t *testing.T, all *textSet, n int64) []*smpp.SubmitSM {
+	t.Helper()
 	var pdus []*smpp.SubmitSM
 	for i := range all.forMessage(n).parts {
 		pdu := all.appendTo(nil, uint32(i+1), newSubmitKey(n, i))
@@ -26,18 +44,9 @@ func decodeParts(t *testing.T, all *textSet, n int64) (string, []*smpp.SubmitSM)
 		if err := sm.Decode(body); err != nil {
 			t.Fatalf("part %d: %v", i, err)
 		}
-		_, octets, _, err := sm.Segment()
-		if err != nil {
-			t.Fatalf("part %d: %v", i, err)
-		}
-		piece, err := smpp.DecodeText(sm.DataCoding, smpp.AlphabetGSM7, octets)
-		if err != nil {
-			t.Fatalf("part %d: %v", i, err)
-		}
-		text.WriteString(piece)
 		pdus = append(pdus, sm)
 	}
-	return text.String(), pdus
+	return pdus
 }
 
 func TestLongTextIsCutIntoParts(t *testing.T) {
@@ -232,6 +241,9 @@ func TestPhoneInIsStrict(t *testing.T) {
 func FuzzSplit(f *testing.F) {
 	f.Add(strings.Repeat("€{n}", 50), uint8(1))
 	f.Add(strings.Repeat("码😀", 60), uint8(2))
+	f.Add("\x00", uint8(2))                               // a final NUL
+	f.Add(strings.Repeat("码", 66)+"\x00验证码已发送", uint8(1)) // a NUL at the end of the first part
+	f.Add("é@¥$£@ looks like a header", uint8(0))
 	f.Fuzz(func(t *testing.T, text string, long uint8) {
 		o := messageOptions{text: text, long: longForm(long % 4), destPrefix: "138"}
 		all, err := newTexts(o, 0)
@@ -245,8 +257,28 @@ func FuzzSplit(f *testing.F) {
 			return // The decoder treats these characters as byte order marks.
 		}
 		want := strings.NewReplacer("{n}", "000000000", "{code}", "100000").Replace(text)
-		if got, _ := decodeParts(t, all, 0); got != want {
+		var got string
+		for _, sm := range submitsOf(t, all, 0) {
+			got += exactText(t, sm)
+		}
+		if got != want {
 			t.Fatalf("text of all parts = %q\nwant %q", got, want)
 		}
 	})
+}
+
+// exactText returns the text of sm as it was sent. SubmitSM.Segment would correct the mistakes of
+// real clients: it drops trailing NULs, and finds a header that esm_class does not declare.
+func exactText(t *testing.T, sm *smpp.SubmitSM) string {
+	t.Helper()
+	payload, _ := sm.TLVs.Get(smpp.TagMessagePayload)
+	_, octets, err := smpp.ParseUDH(sm.ESMClass, sm.ShortMessage+payload)
+	if err != nil {
+		t.Fatal(err)
+	}
+	text, err := smpp.DecodeText(sm.DataCoding, smpp.AlphabetGSM7, octets)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return text
 }
