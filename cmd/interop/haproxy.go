@@ -42,7 +42,7 @@ func (r *report) playHAProxy(ctx context.Context, t tools, d *daemon, dir string
 		return err
 	}
 	defer log.Close()
-	node, err := startNode(ctx, d, filepath.Join(h.Dir, "haproxy_node.yaml"), log, h.HTTP)
+	node, err := startNode(ctx, d.Cmd.Path, filepath.Join(h.Dir, "haproxy_node.yaml"), log, h.HTTP)
 	if err != nil {
 		return err
 	}

@@ -150,12 +150,16 @@ func (r *kannelRun) report(_ http.ResponseWriter, req *http.Request) {
 // online waits until bearerbox reports that all its SMPP connections are bound, and that smsbox has
 // connected. smsbox opens its port before it loads its users, and crashes on a request in between.
 func (r *kannelRun) online(ctx context.Context) error {
-	status := fmt.Sprintf("http://127.0.0.1:%d/status.txt?password=interop", r.Admin)
 	return poll(ctx, func() bool {
-		body, err := get(ctx, status)
+		body, err := r.status(ctx)
 		allBound := strings.Count(body, "(online ") == len(r.Job.Binds)
 		return err == nil && allBound && strings.Contains(body, "smsbox:")
 	})
+}
+
+// status returns bearerbox's status page.
+func (r *kannelRun) status(ctx context.Context) (string, error) {
+	return get(ctx, fmt.Sprintf("http://127.0.0.1:%d/status.txt?password=interop", r.Admin))
 }
 
 // send hands a message to smsbox.

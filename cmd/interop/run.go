@@ -36,6 +36,8 @@ func run(ctx context.Context, o options, t tools) (err error) {
 		return err
 	}
 	defer c.kill()
+	background := startScenes(ctx, o, t, dir)
+	defer background.stop()
 	var r report
 	var records []record
 	for i, cl := range clients(t, dir) {
@@ -58,10 +60,11 @@ func run(ctx context.Context, o options, t tools) (err error) {
 	if strings.Contains(sendsmsName, o.only) {
 		r.check(sendsmsName, "ran", r.playSendSMS(ctx, t, d, dir))
 	}
+	background.wait(&r)
 	if r.passed+r.failed == 0 {
 		return fmt.Errorf("no client's name contains %q", o.only)
 	}
-	if len(records) == 0 { // HAProxy, the examples and the dialect use separate nodes, so the capture is empty.
+	if len(records) == 0 { // HAProxy, the examples, the dialect and the scenes use separate nodes, so the capture is empty.
 		return r.verdict()
 	}
 	r.check("daemon", "log without texts, numbers and passwords", d.checkLog(records))

@@ -108,7 +108,7 @@ func (s *sendsmsRun) startNode(ctx context.Context, dir string) (node *server, e
 		return nil, err
 	}
 	defer log.Close()
-	return startNode(ctx, s.daemon, config, log, s.API)
+	return startNode(ctx, s.daemon.Cmd.Path, config, log, s.API)
 }
 
 // compare checks that smsbox and the node give the same answer, and deliver the same text.
