@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"slices"
 	"sync"
 )
 
@@ -12,6 +13,7 @@ const (
 	eventRefusedBind = "refused_bind" // the answer to a wrong password: Status
 	eventResp        = "resp"         // a submit_sm_resp: Name of the message, Status, ID
 	eventReceipt     = "receipt"      // a deliver_sm: ESMClass, Source, Dest, Text, TLVID, TLVState
+	eventReply       = "reply"        // a deliver_sm from a phone: Source, Dest, Text
 	eventOperation   = "operation"    // any other response: Name of the operation, Status, ID, State, Text
 )
 
@@ -46,6 +48,11 @@ func (l *eventLog) all() []event {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return append([]event(nil), l.list...)
+}
+
+// ofKind returns the events of one kind.
+func (l *eventLog) ofKind(kind string) []event {
+	return slices.DeleteFunc(l.all(), func(e event) bool { return e.Event != kind })
 }
 
 // A tracker forwards events and records which message_ids have no receipt yet.

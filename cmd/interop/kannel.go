@@ -27,10 +27,10 @@ type kannel struct {
 type kannelRun struct {
 	Job                   job
 	Dir, Group, IDType    string
-	Admin, Boxes, SendSMS int // ports
+	Admin, Boxes, SendSMS int    // ports
+	Callback              string // URL for delivery reports and replies
 
-	callback string // URL for delivery reports
-	events   *tracker
+	events *tracker
 }
 
 func (k kannel) play(ctx context.Context, j job, emit func(event)) error {
@@ -47,15 +47,15 @@ func (k kannel) run(ctx context.Context, j job, emit func(event), work func(*kan
 	if err := freePorts(&r.Admin, &r.Boxes, &r.SendSMS); err != nil {
 		return err
 	}
-	conf, err := render("kannel.conf", dir, r)
-	if err != nil {
-		return err
-	}
 	stop, err := r.listen()
 	if err != nil {
 		return err
 	}
 	defer stop()
+	conf, err := render("kannel.conf", dir, r)
+	if err != nil {
+		return err
+	}
 	bearer, err := startServer(ctx, exec.CommandContext(ctx, k.tools.bearerbox, "-v", "4", conf), r.Boxes)
 	if err != nil {
 		return err
@@ -101,14 +101,17 @@ func (r *kannelRun) SMSCID(i int) string {
 	return "bridge" + strconv.Itoa(i+1)
 }
 
-// listen starts the server that Kannel calls with delivery reports.
+// listen starts the server that Kannel calls with delivery reports and replies.
 func (r *kannelRun) listen() (stop func(), err error) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		return nil, err
 	}
-	r.callback = "http://" + l.Addr().String() + "/"
-	srv := &http.Server{Handler: http.HandlerFunc(r.report), ReadHeaderTimeout: 5 * time.Second}
+	r.Callback = "http://" + l.Addr().String() + "/"
+	mux := http.NewServeMux()
+	mux.HandleFunc("/", r.report)
+	mux.HandleFunc("/reply", r.reply)
+	srv := &http.Server{Handler: mux, ReadHeaderTimeout: 5 * time.Second}
 	go func() { _ = srv.Serve(l) }() // runs until srv is closed
 	return func() { srv.Close() }, nil
 }
@@ -147,6 +150,12 @@ func (r *kannelRun) report(_ http.ResponseWriter, req *http.Request) {
 	}
 }
 
+// reply is the application of Kannel's sms-service.
+func (r *kannelRun) reply(_ http.ResponseWriter, req *http.Request) {
+	q := req.URL.Query()
+	r.events.add(event{Event: eventReply, Source: q.Get("from"), Dest: q.Get("to"), Text: q.Get("text")})
+}
+
 // online waits until bearerbox reports that all its SMPP connections are bound, and that smsbox has
 // connected. smsbox opens its port before it loads its users, and crashes on a request in between.
 func (r *kannelRun) online(ctx context.Context) error {
@@ -168,7 +177,7 @@ func (r *kannelRun) send(ctx context.Context, m message, smscID string) error {
 		"username": {"interop"}, "password": {"interop"}, "from": {r.Job.Source}, "to": {m.To},
 		"charset": {"UTF-8"}, "text": {m.Text}, "coding": {"0"}, "smsc": {smscID},
 		"dlr-mask": {strconv.Itoa(dlrEverything)},
-		"dlr-url":  {r.callback + "?name=" + url.QueryEscape(m.Name) + "&" + dlrParameters},
+		"dlr-url":  {r.Callback + "?name=" + url.QueryEscape(m.Name) + "&" + dlrParameters},
 		// Add a vendor TLV, like a client that is still configured for its previous provider.
 		// For the test's account, smppbridged must ignore this TLV.
 		"meta-data": {"?smpp?entity_id=1101000000000000001"},

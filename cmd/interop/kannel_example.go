@@ -95,7 +95,7 @@ func (r *kannelRun) sendExample(ctx context.Context, command string, events *eve
 	if err := r.online(ctx); err != nil {
 		return fmt.Errorf("bind: %w", err)
 	}
-	local := strings.NewReplacer("13013", strconv.Itoa(r.SendSMS), "USER", "interop", "PASSWORD", "interop", "http://127.0.0.1:8099/", r.callback)
+	local := strings.NewReplacer("13013", strconv.Itoa(r.SendSMS), "USER", "interop", "PASSWORD", "interop", "http://127.0.0.1:8099/", r.Callback)
 	curl := exec.CommandContext(ctx, "sh", "-c", local.Replace(command))
 	curl.Env = []string{"PATH=" + os.Getenv("PATH")} // without the caller's proxy
 	out, err := curl.CombinedOutput()

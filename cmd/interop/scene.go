@@ -14,6 +14,7 @@ import (
 	"github.com/alexedwards/argon2id"
 
 	"smppbridge/bridge/aliyun/aliyunsim"
+	"smppbridge/bridge/tencent/tencentsim"
 )
 
 // sceneLimit is the timeout for one scene. The longest scene needs up to two minutes.
@@ -23,12 +24,16 @@ const sceneLimit = 5 * time.Minute
 // with each other and with the other clients.
 type scene struct {
 	name, promise string
+	tencent       bool // the provider is Tencent Cloud instead of Alibaba Cloud
 	play          func(context.Context, *site) error
 }
 
 func scenes() []scene {
 	return []scene{
 		{name: "Kannel with a backlog and a restart", promise: "each text is sent once", play: playKannelBacklog},
+		{name: "Kannel and replies from Alibaba Cloud", promise: "the application gets one", play: playKannelReply},
+		{name: "Kannel and replies from Tencent Cloud", promise: "the application gets one", play: playKannelReply, tencent: true},
+		{name: "npm smpp that ignores replies", promise: "a receipt overtakes them", play: playIgnoredReplies},
 	}
 }
 
@@ -57,7 +62,7 @@ func startScenes(ctx context.Context, o options, t tools, dir string) *runningSc
 		all.results = append(all.results, result)
 		all.running.Go(func() {
 			began := time.Now()
-			result.err = sc.run(ctx, &site{tools: t, daemon: o.daemon}, dir)
+			result.err = sc.run(ctx, &site{Tencent: sc.tencent, tools: t, daemon: o.daemon}, dir)
 			result.took = time.Since(began)
 		})
 	}
@@ -105,10 +110,14 @@ func (sc scene) run(ctx context.Context, s *site, dir string) error {
 type site struct {
 	Dir, Simulator, PasswordHash, CallbackSecret string
 	SMPP, HTTP, Callback, Cluster                int // ports
+	Tencent                                      bool
 
 	tools  tools
 	daemon string  // path of the binary
 	node   *server // nil while the node is down
+
+	// reply lets the simulator push an SMS from a phone.
+	reply func(phone, text string) error
 }
 
 // configure writes the node's files into a new directory below dir.
@@ -128,7 +137,7 @@ func (s *site) configure(dir string) (err error) {
 		return err
 	}
 	s.CallbackSecret = "interop-callback-secret"
-	for _, name := range []string{"scene_node.yaml", "scene_policy.yaml"} {
+	for _, name := range []string{"scene_node.yaml", "scene_policy.yaml", "scene_tencent.key"} {
 		if _, err := render(name, s.Dir, s); err != nil {
 			return err
 		}
@@ -138,19 +147,51 @@ func (s *site) configure(dir string) (err error) {
 
 // startSimulator serves the provider's API on ln until stop is called.
 func (s *site) startSimulator(ctx context.Context, ln net.Listener) (stop func() error, err error) {
-	cfg := aliyunsim.DevConfig()
-	cfg.ReportURL = s.callbackURL("smsreport")
-	sim, err := aliyunsim.New(cfg)
+	newSimulator := s.newAliyun
+	if s.Tencent {
+		newSimulator = s.newTencent
+	}
+	serve, err := newSimulator()
 	if err != nil {
 		return nil, err
 	}
 	ctx, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	ended := make(chan error)
-	go func() { ended <- sim.Run(ctx, ln) }()
+	go func() { ended <- serve(ctx, ln) }()
 	return func() error {
 		cancel()
 		return <-ended
 	}, nil
+}
+
+// A simulator serves a provider's API until the context ends.
+type simulator func(context.Context, net.Listener) error
+
+// newAliyun also sets s.reply. Alibaba Cloud's replies have a number, but no signature.
+func (s *site) newAliyun() (simulator, error) {
+	cfg := aliyunsim.DevConfig()
+	cfg.ReportURL = s.callbackURL("smsreport")
+	cfg.IncomingURL = s.callbackURL("smsup")
+	sim, err := aliyunsim.New(cfg)
+	if err != nil {
+		return nil, err
+	}
+	s.reply = func(phone, text string) error {
+		_, err := sim.Receive(aliyunsim.SmsUp{Phone: phone, Content: text})
+		return err
+	}
+	return func(ctx context.Context, ln net.Listener) error { return sim.Run(ctx, ln) }, nil
+}
+
+// newTencent also sets s.reply. Tencent Cloud's replies have a signature, but no number.
+func (s *site) newTencent() (simulator, error) {
+	cfg := tencentsim.DevConfig()
+	cfg.CallbackURL = s.callbackURL("tencent")
+	sim := tencentsim.New(cfg)
+	s.reply = func(phone, text string) error {
+		return sim.Receive(tencentsim.Reply{Phone: "+86" + phone, Text: text, SignName: "速通银行"})
+	}
+	return sim.Run, nil
 }
 
 func (s *site) callbackURL(kind string) string {

@@ -8,3 +8,4 @@ cluster: {listen: "127.0.0.1:{{.Cluster}}"}
 policy: {file: "{{.Dir}}/scene_policy.yaml"}
 credentials:
   default: {source: env}
+  tencent: {source: tencent, file: scene_tencent.key}
