@@ -30,7 +30,7 @@ type frontend struct {
 }
 
 // playHAProxy checks that HAProxy finds a node healthy, and that a client binds through it.
-func (r *report) playHAProxy(ctx context.Context, t tools, d *daemon, dir string) error {
+func (r *report) playHAProxy(ctx context.Context, t tools, d *daemon, dir string) (err error) {
 	ctx, cancel := context.WithTimeout(ctx, clientLimit)
 	defer cancel()
 	h, err := configureHAProxy(d, dir)
@@ -46,7 +46,7 @@ func (r *report) playHAProxy(ctx context.Context, t tools, d *daemon, dir string
 	if err != nil {
 		return err
 	}
-	defer node.stop()
+	defer func() { err = errors.Join(err, node.stop()) }()
 	cmd := exec.CommandContext(ctx, t.haproxy, "-db", "-f", filepath.Join(h.Dir, "haproxy.cfg"))
 	cmd.Stderr = log
 	balancer, err := startServer(ctx, cmd, h.Stats)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/hex"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -70,7 +71,7 @@ func (r *report) playSendSMS(ctx context.Context, t tools, d *daemon, dir string
 	if err != nil {
 		return err
 	}
-	defer node.stop()
+	defer func() { err = errors.Join(err, node.stop()) }()
 	if s.script, err = unpack("netsds.pl", s.Dir); err != nil {
 		return err
 	}
