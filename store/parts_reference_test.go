@@ -14,7 +14,8 @@ import (
 const ownReferenceVersion = 13
 
 // In a script, "a2" is part 2 of text a, and "4m" is a pause. All parts have one reference. A part
-// with "+" has OwnReference, and one with "!" is refused.
+// with "+" has OwnReference, and one with "!" is refused. "other" continues on a second bind, and
+// "unbind" closes the first.
 func TestOwnReferenceAllowsLateParts(t *testing.T) {
 	for _, tt := range []struct {
 		name         string
@@ -28,7 +29,10 @@ func TestOwnReferenceAllowsLateParts(t *testing.T) {
 		{"only a later part has the flag", 3, 5 * time.Minute, "a1 a2+ 2m a3", "a1a2a3"},
 		{"only a refused part has the flag", 3, 5 * time.Minute, "a1 a2+! 2m a3 a2", "a1a2a3"},
 		{"no flag", 2, 5 * time.Minute, "a1 61s a2", ""},
-		{"only the late part has the flag", 2, 5 * time.Minute, "a1 61s a2+", ""},
+		{"only the late part has the flag", 2, 5 * time.Minute, "a1 61s a2+", "a1a2"},
+		{"the same, after the first bind has ended", 2, 5 * time.Minute, "a1 unbind other 61s a2+", "a1a2"},
+		{"the same, beside the first bind", 2, 5 * time.Minute, "a1 other 61s b2+", ""},
+		{"a flagged text on two binds", 2, 5 * time.Minute, "a1+ other 61s a2", "a1a2"},
 		{"the reference was used before", 2, 5 * time.Minute, "a1+ a2+ b1+ 61s b2+", "a1a2"},
 		{"the earlier text is forgotten", 2, 5 * time.Minute, "a1+ a2+ 5m b1+ 61s b2+", "a1a2 b1b2"},
 		{"the position is taken", 3, 5 * time.Minute, "a1+ a2+ 2m b2+ 2m b3+", ""},
@@ -44,13 +48,26 @@ func TestOwnReferenceAllowsLateParts(t *testing.T) {
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			h := newest(t)
+			for session := range uint64(2) {
+				h.apply(&BindOpen{Bind: Bind{Node: "n1", Incarnation: 7, Session: session + 1, Account: "shop", Since: h.now}})
+			}
+			session := uint64(1)
 			for step := range strings.FieldsSeq(tt.script) {
+				switch step {
+				case "other":
+					session = 2
+					continue
+				case "unbind":
+					h.apply(&BindClose{Node: "n1", Incarnation: 7, Session: 1})
+					continue
+				}
 				if pause, err := time.ParseDuration(step); err == nil {
 					h.now += pause.Milliseconds()
 					h.restart()
 					continue
 				}
 				m := timedPart(7, tt.total, step[1]-'0', step[:2])
+				m.Origin.Session = session
 				m.PartsTimeout = tt.timeout.Milliseconds()
 				m.OwnReference = strings.Contains(step, "+")
 				if strings.Contains(step, "!") {
