@@ -20,8 +20,13 @@ func ProblemsFor(c UserClient) (list adminapi.Problems) {
 func WantTexts(t *testing.T, text string, parts ...string) {
 	t.Helper()
 	for _, part := range parts {
-		if part, absent := strings.CutPrefix(part, "!"); strings.Contains(text, part) == absent {
-			t.Errorf("contains %q = %t in:\n%s", part, absent, text)
+		part, isUnwanted := strings.CutPrefix(part, "!")
+		isFound := strings.Contains(text, part)
+		switch {
+		case isFound && isUnwanted:
+			t.Errorf("want no %q in:\n%s", part, text)
+		case !isFound && !isUnwanted:
+			t.Errorf("want %q in:\n%s", part, text)
 		}
 	}
 }

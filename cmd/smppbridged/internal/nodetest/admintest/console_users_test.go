@@ -1,7 +1,6 @@
 package admintest
 
 import (
-	"strings"
 	"testing"
 
 	. "smppbridge/cmd/smppbridged/internal/nodetest"
@@ -65,8 +64,7 @@ func TestConsoleManagesAUser(t *testing.T) {
 		list.With("Accept-Language", "zh").Browse(404, "/users/remove", "name", name).Shows("!no such user", "!"+name)
 
 		audit := RootOf(s).Expect(200, "GET /v1/audit?by=boss").Body
-		Want(t, "the audit log has the user", strings.Contains(audit, name), true)
-		Want(t, "the audit log has a password", strings.Contains(audit, first) || strings.Contains(audit, second), false)
+		WantTexts(t, audit, name, "!"+first, "!"+second)
 	})
 }
 

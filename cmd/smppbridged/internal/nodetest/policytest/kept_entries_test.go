@@ -24,7 +24,7 @@ func TestNoticesAreDiscardedOneByOne(t *testing.T) {
 			esme.MustSubmit(keptPhone(i), text)
 		}
 		page := c.Browse(200, keptPage)
-		Want(t, "the newer notice is first", strings.Index(page.HTML, urgent) < strings.Index(page.HTML, stale), true)
+		page.ShowsBefore(urgent, stale)
 		Want(t, "pieces of advice", strings.Count(page.HTML, "Submit a template"), 1)
 		read := page.Submit(200, "Show texts")
 		read.Shows("4 identical messages", "Discard all 4…", keptPhone(0), keptPhone(6))
