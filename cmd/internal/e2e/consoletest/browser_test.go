@@ -207,5 +207,5 @@ func (b *browser) follow(selector, text string) {
 func (b *browser) search(text string) {
 	b.t.Helper()
 	b.fill("header input[type=search]", text)
-	b.follow("header button", b.say("Find", "查找"))
+	b.follow("header button", b.say("Search", "查找"))
 }

@@ -73,7 +73,7 @@ func (b *browser) openDeliveredMessage(n *node) {
 
 func TestMenuAndCopyButton(t *testing.T) {
 	withANode(t, func(t *testing.T, b *browser, n *node) {
-		record := b.say("Record", "抓包")
+		record := b.say("Capture PDUs", "抓包")
 		b.open(n.console() + "/accounts/test")
 		b.openPanel(record)
 		b.checkForm()

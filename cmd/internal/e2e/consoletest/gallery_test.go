@@ -36,7 +36,7 @@ func TestGallery(t *testing.T) {
 		b.inspect()
 
 		b.open(n.console() + "/messages?state=failed&err=111")
-		b.openPanel(b.say("failed ones", "重发失败"))
+		b.openPanel(b.say("failed messages", "重发失败"))
 		b.inspect()
 		for _, path := range []string{"/manual/", "/manual/" + b.say("en", "zh") + "/daily.md", "/manual/zh/search?q=钉钉"} {
 			b.open(n.console() + path)

@@ -27,7 +27,7 @@ func TestMovingASystem(t *testing.T) {
 	onAPhone(t, func(t *testing.T, b *browser) {
 		h := newHospital(startNode(t, t.TempDir()))
 		b.open(h.console())
-		b.follow("nav a", b.say("Moving a system", "迁移旧系统"))
+		b.follow("nav a", b.say("Migration", "迁移旧系统"))
 		b.inspect()
 		b.follow("#move-choice a", "otp")
 		b.seeNext("upload")

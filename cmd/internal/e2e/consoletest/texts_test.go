@@ -58,7 +58,7 @@ func TestRefusedTextsAreFiledByHand(t *testing.T) {
 			b.see("[data-cause="+cause+"]", "")
 		}
 		b.inspect()
-		b.confirm(b.say("End collecting", "结束收集"))
+		b.confirm(b.say("Stop collecting", "结束收集"))
 		b.backToMove()
 		b.see("#collect button", b.say("Collect messages", "开始收集"))
 	})

@@ -17,7 +17,7 @@ func TestUpdatesKeepAnOpenPanelAndShowTheirAge(t *testing.T) {
 		n := startNode(t, t.TempDir())
 		b.open(n.console() + "/policy/edit")
 		eval[string](b, `(e => e.value = e.value.replace('rate: 5,', 'rate: 25,'))(document.querySelector('[name=document]'))`)
-		b.follow("main button", b.say("Show the difference", "查看差异"))
+		b.follow("main button", b.say("Review the changes", "查看差异"))
 		b.fill("[name=first]", "slow")
 		b.follow("main button", b.say("Apply", "应用"))
 		b.inspect()
@@ -29,7 +29,7 @@ func TestUpdatesKeepAnOpenPanelAndShowTheirAge(t *testing.T) {
 		eval[int](b, `fetch = realFetch; update()`)
 		b.see("#policy-versions", "too early")
 		b.see("details[open]", b.say("Undo version 2", "撤回第 2 版"))
-		b.see("#stale", b.say("The part that you are using", "当前操作区域"))
+		b.see("#stale", b.say("The section that you are using", "当前操作区域"))
 
 		run(b, chromedp.KeyEvent("\x1b"))
 		b.see("details:not([open]) > summary:focus", "")

@@ -13,7 +13,7 @@ import (
 	"smppbridge/cmd/internal/wording"
 )
 
-// These are the downloads of the page "Moving a system".
+// These are the downloads of the page "Migration".
 const (
 	draftsFile = "drafts.yaml"
 	leftFile   = "left.csv"

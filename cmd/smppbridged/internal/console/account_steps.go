@@ -21,7 +21,7 @@ const (
 	stepSwitch
 )
 
-// progress is the first screen of the page "Moving a system".
+// progress is the first screen of the page "Migration".
 type progress struct {
 	circumstances
 	Steps   []moveStep

@@ -16,7 +16,7 @@ import (
 
 const collectFor = "168h" // outlasts an audit over a weekend
 
-// A textsView is the page "Moving a system". It leads from an account's uploaded or refused texts to
+// A textsView is the page "Migration". It leads from an account's uploaded or refused texts to
 // approved templates.
 type textsView struct {
 	answerView

@@ -108,3 +108,9 @@ func describesAction(action, parameter string) bool {
 	}
 	return true
 }
+
+// listItem matches a text up to the next separator of settings or values, inclusive.
+var listItem = regexp.MustCompile(`[^;,]*[;,]|[^;,]+`)
+
+// listItems divides an entry's details where a line may break, although there is no space.
+func listItems(details string) []string { return listItem.FindAllString(details, -1) }

@@ -38,6 +38,8 @@ type Config struct {
 	Version string
 	Log     *slog.Logger
 	Now     func() time.Time
+	// ConfigFile is the absolute path of the node's configuration file, or "" if it has none.
+	ConfigFile string
 	// Currency returns the currency of the policy in use. It may be nil.
 	Currency func() string
 	// RoutesWithoutQPS returns the SMPP routes that do not set qps. It may be nil.

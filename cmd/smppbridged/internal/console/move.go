@@ -19,7 +19,7 @@ type moveView struct {
 	Add      link
 }
 
-// movePage is the navigation's way to an account's page "Moving a system". It asks only if there is
+// movePage is the navigation's way to an account's page "Migration". It asks only if there is
 // a choice, or if the user has come for the list.
 func movePage(r *request) error {
 	inForce, err := adminapi.GetPolicy.Call(r.Context(), r, adminapi.Empty{}, nil)

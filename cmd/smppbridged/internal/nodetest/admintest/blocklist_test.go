@@ -101,7 +101,7 @@ func TestConsoleBlocksANumber(t *testing.T) {
 		operator.Expect(200, `POST /v1/optouts {"account":"test","add":["`+Phone+`"]}`)
 		form = operator.Browse(200, page)
 		form.Shows("has opted out of test", "!Still sent", "!test can send")
-		form.Submit(200, "End the opt-out").Shows("still blocked", "!can send")
+		form.Submit(200, "Remove the opt-out").Shows("still blocked", "!can send")
 
 		operator.Browse(200, page).Submit(200, "Unblock 139****5678").Shows("no longer blocked")
 		client.MustSubmit(Phone, "hello again")

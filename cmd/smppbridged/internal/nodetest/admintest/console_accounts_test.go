@@ -32,9 +32,9 @@ func TestConsoleAccountActions(t *testing.T) {
 		p.Submit(303, "Cancel 1", "confirm", "1").LeadsTo("/accounts/test?cancelled=1")
 		c.Browse(200, "/accounts/test?cancelled=1").Shows("1 message was cancelled.")
 
-		p.Submit(303, "Record 1 minute")
-		c.Browse(200, "/accounts/otp").Shows("!Recording until")
-		c.Browse(409, "/accounts/otp/record", "submit", "").Shows("already recording")
+		p.Submit(303, "Capture for 1 minute")
+		c.Browse(200, "/accounts/otp").Shows("!Capturing until")
+		c.Browse(409, "/accounts/otp/record", "submit", "").Shows("already capturing")
 		// Two console users may resume the same account, so the second request must succeed too.
 		for range 2 {
 			p.Submit(303, "Resume test")
@@ -47,12 +47,12 @@ func TestConsoleAccountActions(t *testing.T) {
 		c.Browse(200, p.Submatch(`href="(/v1/trace/file.*?)"`)).Shows("!" + Phone)
 		c.Browse(200, "/audit?since=1h").Shows("seconds=60 system_id=test<")
 		c.Expect(202, `POST /v1/trace {"system_id":"test","unmasked":true}`)
-		c.Browse(200, "/accounts/test").Shows("!Recording until", "!/v1/trace/file")
+		c.Browse(200, "/accounts/test").Shows("!Capturing until", "!/v1/trace/file")
 		p.Submit(303, "Pause test", "mode", "refuse")
 		status, _ := esme.Submit(Phone, "private")
 		Want(t, "status of a paused account's submit", status, smpp.StatusThrottled)
 		c.Browse(200, "/accounts/quota").Shows("Messages today")
-		c.Browse(200, "/accounts/slow").Shows("0.01 messages a second")
+		c.Browse(200, "/accounts/slow").Shows("0.01 messages per second")
 		c.Browse(404, "/accounts/%3Cu%3E").Shows("&lt;u&gt;", "!<u>")
 	})
 }

@@ -18,6 +18,9 @@ func TestConsoleAddsATemplateForRefusedTexts(t *testing.T) {
 		const page, shipped = "/accounts/otp/texts", "尊敬的%s，您的订单A%d已发货，请注意查收。"
 		c.Browse(404, "/accounts/nobody/texts")
 		c.Browse(200, "/accounts/otp").Shows(page)
+		for _, path := range []string{page, page + "?from=sample"} {
+			Want(t, "buttons that start collecting on "+path, strings.Count(c.Browse(200, path).HTML, ">Collect messages<"), 1)
+		}
 		c.Browse(200, page).Submit(200, "Collect messages").Shows("168h", "now collect")
 		c.Browse(200, page).Submit(303, "Check now")
 		esme := s.Bind("otp", smpp.Transmitter)
@@ -52,7 +55,7 @@ func TestConsoleAddsATemplateForRefusedTexts(t *testing.T) {
 		limited.Browse(200, "/accounts/otp").Shows("!" + page)
 		operator.Browse(200, page).Shows("only an admin can see", "!设备")
 		operator.Browse(200, "/audit?since=1h").Shows("Download unmatched texts", "Fetch the templates")
-		operator.Browse(200, page).Submit(200, "End collecting")
+		operator.Browse(200, page).Submit(200, "Stop collecting")
 		operator.Browse(200, page).Shows("If you collect a sample")
 	})
 }
@@ -66,8 +69,8 @@ func TestConsoleAddsTheClientsWordingAndASignature(t *testing.T) {
 			"client_text", "${name}您好：\r\n订单${order}已寄出").Shows("version 3 is active", `您好：\n订单`, "approved_text")
 		s.Bind("otp", smpp.Transmitter).MustSubmit(Phone, "【速通银行】王伟您好：\n订单A1已寄出")
 		WantSMS(s, 1)
-		c.Browse(200, "/templates/SMS_100000002").Shows("The system writes", "已寄出", "The recipient gets", "已发货")
-		c.Browse(200, "/templates/SMS_100000001").Shows("!The recipient gets")
+		c.Browse(200, "/templates/SMS_100000002").Shows("The client submits", "已寄出", "The recipient sees", "已发货")
+		c.Browse(200, "/templates/SMS_100000001").Shows("!The recipient sees")
 		c.Browse(200, "/test", "account", "otp", "template", "SMS_100000002", "phone", Phone, "var.name", "王伟", "var.order", "A1").Shows("订单A1已寄出", "订单A1已发货")
 	})
 }

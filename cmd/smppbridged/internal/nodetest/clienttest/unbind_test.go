@@ -72,8 +72,8 @@ func TestConsoleOffersUnbindOnlyForOldSessions(t *testing.T) {
 		c := UserAt(t, s.HTTPAddr.String())
 		for account, want := range map[string]string{"test": "/accounts/test/unbind", "otp": "!/unbind"} {
 			form := "/accounts/" + account + "/password"
-			c.Browse(200, form).Submit(200, "Make a new password").Shows("!/unbind")
-			c.Browse(200, form).Submit(200, "End the old password").Shows(want)
+			c.Browse(200, form).Submit(200, "Generate a new password").Shows("!/unbind")
+			c.Browse(200, form).Submit(200, "Revoke the old password").Shows(want)
 		}
 	})
 }
