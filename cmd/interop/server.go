@@ -113,6 +113,9 @@ func redact(err error) error {
 
 // freePorts finds free ports for programs that cannot listen on port 0.
 func freePorts(ports ...*int) error {
+	// The lock keeps a child process of another scene from inheriting a socket.
+	syscall.ForkLock.RLock()
+	defer syscall.ForkLock.RUnlock()
 	for _, p := range ports {
 		l, err := lowport.TryListen()
 		if err != nil {
