@@ -73,7 +73,7 @@ func TestAlarmOfAWithdrawnSignatureLeadsToItsCure(t *testing.T) {
 		b.follow(verdictButton, "")
 		b.see("#replaced-signatures", "【速通银行】")
 		b.inspect()
-		b.reloadUntil(n.console(), "#verdict", b.say("The node runs, and reports no problem.", "节点已在运行，未发现问题。"))
+		b.reloadUntil(n.console(), "#verdict", b.say("The node is running, and reports no problems.", "节点已在运行，未发现问题。"))
 		h.wantSent(waiting)
 	})
 }

@@ -1,6 +1,6 @@
 # The forms that turn a draft's fixed text into a variable, and back.
-editor.title: ["Make fixed text a variable", "把固定文字改为变量"]
-editor.fix_title: ["Make a variable fixed text", "把变量改为固定文字"]
+editor.title: ["Convert text to a variable", "把固定文字改为变量"]
+editor.fix_title: ["Convert a variable to text", "把变量改为固定文字"]
 editor.lead: ["Before you submit the draft for review, make a variable of each name or word that will change.", "姓名等以后会变的文字，请在申请前改为变量。"]
 editor.words: ["Words or digits of the draft", "草稿中的文字或数字"]
 editor.words_hint: ["Each place with these words becomes a variable, or joins the one beside it. You can undo each.", "每一处相同的文字都会改为变量，或并入紧挨着的变量，可以逐处撤销。"]

@@ -40,6 +40,7 @@ type Config struct {
 	Now     func() time.Time
 	// ConfigFile is the absolute path of the node's configuration file, or "" if it has none.
 	ConfigFile string
+	DataDir    string // has the admin socket
 	// Currency returns the currency of the policy in use. It may be nil.
 	Currency func() string
 	// RoutesWithoutQPS returns the SMPP routes that do not set qps. It may be nil.
