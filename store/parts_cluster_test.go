@@ -45,6 +45,9 @@ func playScenes(t *testing.T, version uint64, seeds []uint64) (scenes []*scene) 
 }
 
 func (c *sceneCluster) at(at int64, do func()) {
+	if at < c.now {
+		c.h.t.Fatalf("a task for %d ms is planned at %d ms", at, c.now)
+	}
 	i, _ := slices.BinarySearchFunc(c.agenda, at+1, func(t sceneTask, at int64) int { return cmp.Compare(t.at, at) })
 	c.agenda = slices.Insert(c.agenda, i, sceneTask{at, do})
 }

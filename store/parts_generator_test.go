@@ -1,6 +1,7 @@
 package store
 
 import (
+	"cmp"
 	"math/rand/v2"
 	"slices"
 )
@@ -219,11 +220,11 @@ func (g *sceneGenerator) receive(p *sceneSubmit) (answered int64) {
 		if g.now < n.diesAt {
 			g.commitAfter(g.now, p)
 		}
-		return p.bind.lost
+		return cmp.Or(p.bind.lost, n.until)
 	case frozen:
 		p.received = n.until
 		g.commitAfter(n.until, p)
-		return p.bind.lost
+		return cmp.Or(p.bind.lost, n.until)
 	}
 	return g.now + 1
 }
