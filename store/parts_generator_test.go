@@ -38,7 +38,9 @@ func beginScene(c *sceneCluster, seed uint64) *scene {
 		g.nodes = append(g.nodes, &sceneNode{})
 	}
 	for i := range g.client.binds {
-		g.addBind(&sceneBind{node: g.nodes[i%len(g.nodes)], opened: 1})
+		// A bind lacks the flag if it has had few first parts, or has just retried another text's.
+		flaggedFrom := pickOne(rnd, 0, 0, 0, 0, g.warmUp)
+		g.addBind(&sceneBind{node: g.nodes[i%len(g.nodes)], opened: 1, flaggedFrom: flaggedFrom})
 	}
 	names := "A" // Other texts have other references, and cannot meet it.
 	if g.references != ownReferences {

@@ -59,6 +59,9 @@ func (s *partSubmission) match(h *partsHistory, p *arrival) int {
 			y.abandoned = y.abandoned || s.t.presumed(y.set).of != 0
 		}
 	case x.set != 0 && x.part(p.seq-1) == nil:
+		if isChosenRival := h.matchRival(p) >= 0; isChosenRival {
+			return i
+		}
 		// Two sessions have begun the same text, and the other one has got further.
 		further := func(y *longMessage) bool { return y.part(p.seq-1) != nil && p.fits(y) && y.hasPartsOf(x) }
 		if j := h.newest(p, further); j >= 0 {
