@@ -4,12 +4,15 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
+	"os"
+	"path/filepath"
+	"regexp"
 	"strings"
 	"time"
 )
 
 // backlogGroup is an smsc group with Kannel's default timers. Its throughput causes the backlog.
+// Its log has every PDU.
 const backlogGroup = `
 group = smsc
 smsc = smpp
@@ -21,12 +24,14 @@ smsc-username = %s
 smsc-password = %s
 system-type = ""
 throughput = 2
+log-file = %q
+log-level = 0
 `
 
 const (
 	interruptedTexts = 4
 	interruptedParts = 7   // Kannel needs over three seconds for them.
-	backlogTexts     = 120 // Kannel needs a minute for them.
+	backlogTexts     = 130 // Kannel needs over a minute for them.
 )
 
 // A backlogRun sends texts through Kannel, each to a different phone.
@@ -44,13 +49,14 @@ type backlogRun struct {
 // expires if its part 1 comes over 10 s after another part.
 func playKannelBacklog(ctx context.Context, s *site) error {
 	b := &backlogRun{site: s}
-	k := kannel{tools: s.tools, dir: s.Dir, group: fmt.Sprintf(backlogGroup, s.SMPP, account, password)}
+	pduLog := filepath.Join(s.Dir, "pdus.log")
+	k := kannel{tools: s.tools, dir: s.Dir, group: fmt.Sprintf(backlogGroup, s.SMPP, account, password, pduLog)}
 	err := k.run(ctx, s.job(), func(event) {}, func(r *kannelRun, ctx context.Context) error {
 		b.kannel = r
 		return b.work(ctx)
 	})
 	// The ledger is final only after the node has stopped.
-	return errors.Join(err, s.stopNode(ctx), b.checkLedger(ctx))
+	return errors.Join(err, s.stopNode(ctx), s.checkSentOnce(ctx, b.texts), checkPartsApart(pduLog))
 }
 
 func (b *backlogRun) work(ctx context.Context) error {
@@ -113,32 +119,36 @@ func (b *backlogRun) waitUntilSent(ctx context.Context) error {
 		if !queuesEmpty {
 			return false
 		}
-		sent, _ := b.executed(ctx)
+		sent, _ := b.site.executed(ctx)
 		return len(sent) >= len(b.texts)
 	})
 }
 
-func (b *backlogRun) executed(ctx context.Context) (map[string][]string, error) {
-	return readLedger(ctx, "http://"+b.site.Simulator+"/sim/ledger")
-}
+// loggedSubmit matches the time and the phone of a submit_sm in Kannel's log.
+var loggedSubmit = regexp.MustCompile(`(?m)^(\S+ \S+) .* destination_addr: "(1390088\d+)"`)
 
-// checkLedger checks that each phone got its own text exactly once.
-func (b *backlogRun) checkLedger(ctx context.Context) error {
-	sent, err := b.executed(ctx)
+// checkPartsApart checks that Kannel paused for over a minute between two parts of some text.
+// Otherwise the scene proves nothing about a backlog.
+func checkPartsApart(pduLog string) error {
+	log, err := os.ReadFile(pduLog)
 	if err != nil {
 		return err
 	}
-	var lost, wrong []string
-	for _, m := range b.texts {
-		switch got := sent[m.To]; {
-		case len(got) == 0:
-			lost = append(lost, m.Name)
-		case !slices.Equal(got, []string{m.Text}):
-			wrong = append(wrong, m.Name)
+	var longest time.Duration
+	lastSubmit := map[string]time.Time{} // by phone
+	for _, match := range loggedSubmit.FindAllStringSubmatch(string(log), -1) {
+		at, err := time.ParseInLocation(time.DateTime, match[1], time.Local)
+		if err != nil {
+			return fmt.Errorf("read Kannel's log: %w", err)
 		}
+		phone := match[2]
+		if last, ok := lastSubmit[phone]; ok {
+			longest = max(longest, at.Sub(last))
+		}
+		lastSubmit[phone] = at
 	}
-	if len(lost)+len(wrong) > 0 {
-		return fmt.Errorf("of %d texts, %v are lost, and %v are duplicated or changed", len(b.texts), lost, wrong)
+	if longest <= time.Minute {
+		return fmt.Errorf("the parts of a text were at most %v apart, want over a minute", longest)
 	}
 	return nil
 }

@@ -80,12 +80,17 @@ func (d *daemon) applyPolicy(ctx context.Context, policy string) error {
 	return d.changePolicy(ctx, "policy", "apply", file)
 }
 
-// changePolicy runs a command of smppctl, which must be beside the daemon.
+// changePolicy runs a command of smppctl, and confirms it.
 func (d *daemon) changePolicy(ctx context.Context, args ...string) error {
-	smppctl := filepath.Join(filepath.Dir(d.Cmd.Path), "smppctl")
-	out, err := exec.CommandContext(ctx, smppctl, append(args, "--yes", "--http", d.Addr("HTTP"))...).CombinedOutput()
+	return smppctl(ctx, d.Cmd.Path, d.Addr("HTTP"), append(args, "--yes")...)
+}
+
+// smppctl runs a command against an admin address. The program must be beside the daemon.
+func smppctl(ctx context.Context, daemonPath, admin string, args ...string) error {
+	program := filepath.Join(filepath.Dir(daemonPath), "smppctl")
+	out, err := exec.CommandContext(ctx, program, append(args, "--http", admin)...).CombinedOutput()
 	if err != nil {
-		return fmt.Errorf("change the policy: %w: %s", err, out)
+		return fmt.Errorf("smppctl %s: %w: %s", strings.Join(args, " "), err, out)
 	}
 	return nil
 }

@@ -6,7 +6,8 @@
 // examples.go). A fourth node gets the same HTTP requests as Kannel's smsbox (see sendsms.go).
 // Kannel binds to a fifth node with the manual's smsc group (see kannel_example.go), and to a
 // sixth with decimal ids in receipts (see kannel_decimal.go). Scenes that wait for default timers
-// run in the background, each with its own node and simulator (see scene.go).
+// run in the background, each with its own node and simulator (see scene.go). One of them freezes
+// a node of a cluster behind the manual's HAProxy (see kannel_failover.go).
 //
 // Each client submits short, flash and long texts in all codings that it supports, and one
 // message that must be refused. Every accepted message must get its receipt and reach the API

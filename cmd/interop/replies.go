@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"strings"
+	"time"
 )
 
 const (
@@ -14,11 +15,18 @@ const (
 
 // codeFor returns a one-time code that both providers can send.
 func codeFor(phone string) message {
-	return message{Name: "code for " + phone, To: phone, Text: "您的验证码是360871，5分钟内有效，请勿泄露。", Coding: "ucs2"}
+	return message{
+		Name: "code for " + phone, To: phone, Text: "您的验证码是360871，5分钟内有效，请勿泄露。", Coding: "ucs2",
+		sms: `速通银行 SMS_100000001 {"code":"360871"}`,
+	}
 }
 
+// duplicateWait is how long a scene watches for a second copy of a reply. It outlasts the node's
+// response timeout of 10 s, and the minute after which Alibaba Cloud repeats a push.
+const duplicateWait = 70 * time.Second
+
 // playKannelReply sends a code through Kannel, and checks that the phone's reply reaches Kannel's
-// application. Kannel discards a deliver_sm without a destination_addr.
+// application once. Kannel discards a deliver_sm without a destination_addr.
 func playKannelReply(ctx context.Context, s *site) error {
 	const text = "收到，谢谢"
 	events := new(eventLog)
@@ -30,12 +38,17 @@ func playKannelReply(ctx context.Context, s *site) error {
 		if err := s.reply(replyingPhone, text); err != nil {
 			return err
 		}
-		ctx, cancel := context.WithTimeout(ctx, clientLimit)
+		first, cancel := context.WithTimeout(ctx, clientLimit)
 		defer cancel()
-		if err := poll(ctx, func() bool { return len(events.ofKind(eventReply)) > 0 }); err != nil {
+		if err := poll(first, func() bool { return len(events.ofKind(eventReply)) > 0 }); err != nil {
 			return fmt.Errorf("the application got no reply: %w", err)
 		}
-		return nil
+		select {
+		case <-time.After(duplicateWait):
+			return nil
+		case <-ctx.Done():
+			return ctx.Err()
+		}
 	})
 	if err != nil {
 		return err

@@ -1,12 +1,14 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"net"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -25,12 +27,14 @@ const sceneLimit = 5 * time.Minute
 type scene struct {
 	name, promise string
 	tencent       bool // the provider is Tencent Cloud instead of Alibaba Cloud
+	balanced      bool // the node expects the PROXY headers of a load balancer
 	play          func(context.Context, *site) error
 }
 
 func scenes() []scene {
 	return []scene{
 		{name: "Kannel with a backlog and a restart", promise: "each text is sent once", play: playKannelBacklog},
+		{name: failoverName, promise: "codes flow again, and each is sent once", play: playKannelFailover, balanced: true},
 		{name: "Kannel and replies from Alibaba Cloud", promise: "the application gets one", play: playKannelReply},
 		{name: "Kannel and replies from Tencent Cloud", promise: "the application gets one", play: playKannelReply, tencent: true},
 		{name: "npm smpp that ignores replies", promise: "a receipt overtakes them", play: playIgnoredReplies},
@@ -62,7 +66,8 @@ func startScenes(ctx context.Context, o options, t tools, dir string) *runningSc
 		all.results = append(all.results, result)
 		all.running.Go(func() {
 			began := time.Now()
-			result.err = sc.run(ctx, &site{Tencent: sc.tencent, tools: t, daemon: o.daemon}, dir)
+			s := &site{NodeID: "n1", Tencent: sc.tencent, Balanced: sc.balanced, tools: t, daemon: o.daemon}
+			result.err = sc.run(ctx, s, dir)
 			result.took = time.Since(began)
 		})
 	}
@@ -108,9 +113,11 @@ func (sc scene) run(ctx context.Context, s *site, dir string) error {
 // A site is the node and the simulator of one scene. The simulator runs inside this process, so
 // it outlasts a restart of the node. The exported fields fill in the node's files.
 type site struct {
+	NodeID                                       string
 	Dir, Simulator, PasswordHash, CallbackSecret string
 	SMPP, HTTP, Callback, Cluster                int // ports
-	Tencent                                      bool
+	Tencent, Balanced                            bool
+	Joins                                        bool // the node waits to be joined to another site's node
 
 	tools  tools
 	daemon string  // path of the binary
@@ -198,13 +205,18 @@ func (s *site) callbackURL(kind string) string {
 	return fmt.Sprintf("http://127.0.0.1:%d/callback/%s/%s", s.Callback, s.CallbackSecret, kind)
 }
 
+// startNode starts the node. Unless the node waits to be joined, it is ready afterwards.
 func (s *site) startNode(ctx context.Context) error {
 	log, err := os.OpenFile(filepath.Join(s.Dir, "run.log"), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
 	if err != nil {
 		return err
 	}
 	defer log.Close()
-	s.node, err = startNode(ctx, s.daemon, filepath.Join(s.Dir, "scene_node.yaml"), log, s.HTTP)
+	start := startNode
+	if s.Joins {
+		start = launchNode
+	}
+	s.node, err = start(ctx, s.daemon, filepath.Join(s.Dir, "scene_node.yaml"), log, s.HTTP)
 	return err
 }
 
@@ -228,4 +240,30 @@ func (s *site) job(list ...message) job {
 		Host: "127.0.0.1", Port: s.SMPP, SystemID: account, Password: password, Source: source,
 		Binds: []string{"transceiver"}, Version: "34", Messages: list,
 	}
+}
+
+// executed is like [daemon.executed], for the site's simulator.
+func (s *site) executed(ctx context.Context) (map[string][]string, error) {
+	return readLedger(ctx, "http://"+s.Simulator+"/sim/ledger")
+}
+
+// checkSentOnce checks that each phone got its own text exactly once.
+func (s *site) checkSentOnce(ctx context.Context, texts []message) error {
+	sent, err := s.executed(ctx)
+	if err != nil {
+		return err
+	}
+	var lost, wrong []string
+	for _, m := range texts {
+		switch got := sent[m.To]; {
+		case len(got) == 0:
+			lost = append(lost, m.Name)
+		case !slices.Equal(got, []string{cmp.Or(m.sms, m.Text)}):
+			wrong = append(wrong, m.Name)
+		}
+	}
+	if len(lost)+len(wrong) > 0 {
+		return fmt.Errorf("of %d texts, %v are lost, and %v are duplicated or changed", len(texts), lost, wrong)
+	}
+	return nil
 }

@@ -70,6 +70,19 @@ func (s *server) kill() {
 	<-s.ended
 }
 
+// freeze sends SIGSTOP and waits until all threads have stopped. On a busy machine, they can
+// otherwise still handle requests.
+func (s *server) freeze() error {
+	if err := s.cmd.Process.Signal(syscall.SIGSTOP); err != nil {
+		return err
+	}
+	_, err := syscall.Wait4(s.cmd.Process.Pid, nil, syscall.WUNTRACED, nil)
+	return err
+}
+
+// thaw lets a frozen program continue.
+func (s *server) thaw() error { return s.cmd.Process.Signal(syscall.SIGCONT) }
+
 // poll waits until the condition is true or ctx ends.
 func poll(ctx context.Context, is func() bool) error {
 	tick := time.NewTicker(50 * time.Millisecond)
