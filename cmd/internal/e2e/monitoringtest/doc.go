@@ -3,5 +3,5 @@
 // in Linux namespaces (network, mount and PID). The tests are skipped without the flag -bin.
 //
 // It also sends SMS by the recipes, which it reads from cmd/manual/en/recipes.md, and runs
-// HAProxy with the configuration in cmd/manual/en/cluster.md.
+// HAProxy with both configurations in cmd/manual/en/cluster.md. It checks the nodes through nginx.
 package monitoringtest

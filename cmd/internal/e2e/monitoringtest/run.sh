@@ -3,8 +3,8 @@
 # and child processes end with it. With OPTIONAL=1, a machine without namespaces is no error.
 set -eu
 PATH=$PATH:/usr/sbin
-for program in prometheus promtool prometheus-alertmanager amtool haproxy zabbix_js node ip; do
-	command -v $program >/dev/null || { echo "$program is missing: apt-get install prometheus prometheus-alertmanager haproxy zabbix-server-pgsql npm iproute2"; exit 1; }
+for program in prometheus promtool prometheus-alertmanager amtool haproxy nginx zabbix_js node ip; do
+	command -v $program >/dev/null || { echo "$program is missing: apt-get install prometheus prometheus-alertmanager haproxy nginx zabbix-server-pgsql npm iproute2"; exit 1; }
 done
 isolate='unshare --map-root-user --net --mount --pid --kill-child'
 if ! $isolate true; then

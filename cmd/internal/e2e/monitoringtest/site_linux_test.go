@@ -41,6 +41,7 @@ const (
 	sendPort // the HTTP API of the nodes
 	haproxyPort
 	haproxyStatsPort
+	nginxPort // exposes a node's /readyz
 )
 
 const nodeConfig = `node_id: n%d
@@ -118,15 +119,21 @@ func (s *site) startAPI(cfg aliyunsim.Config) {
 	s.t.Cleanup(running.Wait)
 }
 
-func (s *site) startNode(i int) {
+func (s *site) startNode(i int) { s.runNode(i, s.configOf(i)) }
+
+// configOf returns the configuration of a node, and writes the files that it names.
+func (s *site) configOf(i int) string {
 	policyFile := ""
 	if i == 0 {
 		hash, err := argon2id.CreateHash(secret, &argon2id.Params{Memory: 8 << 10, Iterations: 1, Parallelism: 1, SaltLength: 16, KeyLength: 32})
 		s.must(err)
 		policyFile = s.write("policy.yaml", strings.NewReplacer("ENDPOINT", s.addr(apiPort), "HASH", `"`+hash+`"`).Replace(s.policy))
 	}
-	config := fmt.Sprintf(nodeConfig, i, s.disk(i), s.addr(adminPort+i), s.addr(smppPort+i), s.proxy, s.addr(clusterPort+i), i == 0,
+	return fmt.Sprintf(nodeConfig, i, s.disk(i), s.addr(adminPort+i), s.addr(smppPort+i), s.proxy, s.addr(clusterPort+i), i == 0,
 		s.addr(callbackPort+i), s.addr(sendPort+i), policyFile, s.write(fmt.Sprint("key", i), "sim-key\nsim-secret\n"))
+}
+
+func (s *site) runNode(i int, config string) {
 	s.nodes[i] = s.start(*bin+"/smppbridged", "run", "--config", s.write(fmt.Sprint("node", i, ".yaml"), config))
 }
 
