@@ -22,6 +22,8 @@ type Error struct {
 
 // Health is the response to GET /healthz and GET /readyz.
 type Health struct {
+	// Error starts with "drain" while the node is drained or stopping, in every language. That is a
+	// released interface, because the manual's HAProxy then keeps the node's connections open.
 	Error   string `json:"error,omitempty"`
 	Status  string `json:"status"`
 	Warning string `json:"warning,omitempty"`

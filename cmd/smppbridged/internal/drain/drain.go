@@ -27,7 +27,8 @@ import (
 )
 
 var (
-	// ErrDrained is the reason why a draining or drained node is not ready.
+	// ErrDrained is the reason why a draining or drained node is not ready. Load balancers match
+	// its start: see [adminapi.Health].
 	ErrDrained = textfile.Errorf("drained by an operator")
 	// ErrLastNode is returned by Start if the clients would have no node to move to.
 	ErrLastNode = errors.New("no other node accepts messages")

@@ -71,7 +71,8 @@ func (n *Node) warning() error {
 	return errors.Join(n.Cluster.AddressFault(), n.Cluster.ClockFault(), n.expiry.fault(), n.damage.fault())
 }
 
-// Ready is the node's answer to /readyz.
+// Ready is the node's answer to /readyz. During a stop and during a drain, the error starts with
+// "drain", and no other error may. This is a released interface: see [adminapi.Health].
 func (n *Node) Ready() error {
 	switch {
 	case !n.up.Load():

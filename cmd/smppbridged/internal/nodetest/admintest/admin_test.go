@@ -72,8 +72,8 @@ func testStopping(t *testing.T, s *System) {
 	go func() { defer close(stopped); s.Stop() }()
 	c.Expect(smpp.UnbindID)
 	code, body := s.Admin(http.MethodGet, "/readyz")
-	if code != http.StatusServiceUnavailable || !strings.Contains(body, "draining") {
-		t.Errorf("/readyz while draining = %d %s, want 503 and draining", code, body)
+	if code != http.StatusServiceUnavailable || !strings.Contains(body, `"error": "drain`) { // Load balancers match this.
+		t.Errorf("/readyz while draining = %d %s, want 503 and an error that starts with drain", code, body)
 	}
 	code, _ = s.Admin(http.MethodGet, "/healthz")
 	Want(t, "/healthz status while draining", code, http.StatusOK)

@@ -29,7 +29,7 @@ func TestDrainEmptiesLeaderAndUndrainRestoresIt(t *testing.T) {
 		wantAdminAnswer(s, "POST", "/v1/drain", `{"grace_ms":-1}`, 400, "grace")
 		wantAdminAnswer(s, "POST", "/v1/drain", `{"grace_ms":3600001}`, 400, "grace")
 		wantAdminAnswer(s, "POST", "/v1/drain", `{"grace_ms":3600000}`, 200, `"empty": false`)
-		wantAdminAnswer(s, "GET", "/readyz", "", 503, "drained")
+		wantAdminAnswer(s, "GET", "/readyz", "", 503, `"error": "drain`) // Load balancers match this.
 		wantAdminAnswer(s, "GET", "/metrics", "", 200, "\nsmppbridge_drained 1")
 		wantAdminAnswer(s, "GET", "/v1/cluster/readiness", "", 200, "drained")
 		s.Eventually("the leadership moves in the grace period", func() bool { return !s.Cluster.IsLeader() })
