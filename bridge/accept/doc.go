@@ -49,8 +49,8 @@
 //
 // # Timeouts and limits
 //
-//   - A submission waits up to 8 s for its commit (state.AcceptTimeout). Then it is refused, or
-//     its session is closed.
+//   - A submission waits up to 8 s in the queue, and up to 8 s more for its commit
+//     (state.AcceptTimeout). Then it is refused, or its session is closed.
 //   - With "ack: submitted", the response also waits for the API's answer. The account's
 //     ack_within setting limits this wait. A node whose store lags needs 1 s more.
 //   - On a follower, the response to a duplicate waits until the node has applied the original

@@ -17,10 +17,11 @@ import (
 
 // Several packages share these time limits.
 const (
-	// AcceptTimeout is the maximum time that a submit_sm waits for its commit. After the
-	// timeout, the ESME gets an error if the message is definitely not in the Raft log. If the
-	// outcome is unknown, the session is closed without a response. ESMEs usually resubmit
-	// after 10 to 60 s, so the timeout must be shorter.
+	// AcceptTimeout limits two waits of a submit_sm separately: in the queue, and then for its
+	// commit. A response can therefore take twice this time. After a timeout, the ESME gets an
+	// error if the message is definitely not in the Raft log. If the outcome is unknown, the
+	// session is closed without a response. ESMEs usually resubmit after 10 to 60 s, so the most
+	// impatient ones can resubmit a message that is still waiting.
 	AcceptTimeout = 8 * time.Second
 
 	// AnswerMargin is a safety margin after the deadline of a submit_sm_resp. Once it has
