@@ -34,8 +34,8 @@ type failoverRun struct {
 }
 
 // playKannelFailover freezes Kannel's node, which closes no connection. HAProxy and Kannel have the
-// manual's settings. Kannel resubmits to another node what the frozen one has in its socket buffer,
-// so only dedupe prevents duplicates after the thaw.
+// manual's settings. Kannel resubmits to another node what the frozen one has in its socket buffer.
+// The thawed node may accept those submits too, so the account has dedupe.
 func playKannelFailover(ctx context.Context, s *site) error {
 	f := &failoverRun{nodes: []*site{s}}
 	err := f.play(ctx)

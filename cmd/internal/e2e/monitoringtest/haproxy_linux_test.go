@@ -79,6 +79,25 @@ func TestLoadBalancerClosesOnlyFailedConnections(t *testing.T) {
 	s.awaitServer(node, draining)
 }
 
+// An election is too short for a test to depend on, and the provider's retries hide a failed push.
+// These settings are therefore checked as text.
+func TestRecipesOutlastAnElectionAndRetry(t *testing.T) {
+	needPrograms(t)
+	const sixSeconds = "inter 1s fastinter 3s fall 3 "
+	s := &site{t: t}
+	for section, settings := range map[string][]string{
+		"smpp":   {sixSeconds},
+		"pushes": {sixSeconds, "retries 2\n", "retry-on all-retryable-errors\n", "option redispatch 1\n"},
+	} {
+		recipe := s.recipe(section, ":2775", smppPort)
+		for _, setting := range settings {
+			if !strings.Contains(recipe, setting) {
+				t.Errorf("listen %s lacks %q", section, setting)
+			}
+		}
+	}
+}
+
 // Only the start of the field "error" means a drain. Here the word is in a warning of a ready node,
 // and in the error of a node that is not ready.
 func TestLoadBalancerIgnoresTheWordElsewhere(t *testing.T) {

@@ -11,6 +11,7 @@
 'this node has no vote yet: it is catching up with the other members': '本节点正在从其他成员同步数据，尚无投票权'
 'draining': '正在停止'
 'drained by an operator': '已被操作员排空'
+'drained by an operator; %w': '已被操作员排空；%w'
 'the policy is not usable on this node: %w': '本节点无法使用当前策略：%w'
 'no policy with accounts yet': '策略中还没有账号'
 'a proposal has waited %v': '有写入请求已等待 %v'

@@ -80,13 +80,16 @@ func (n *Node) Ready() error {
 	case n.draining.Load():
 		return textfile.Errorf("draining")
 	}
-	if err := n.Cluster.Ready(); err != nil {
-		return err
+	drained := n.Drainer.Err()
+	fault := n.Cluster.Ready()
+	if fault == nil {
+		fault = n.Bridge.Ready()
 	}
-	if err := n.Bridge.Ready(); err != nil {
-		return err
+	if drained != nil && fault != nil {
+		// This is not drain.ErrDrained, which tells callers that the node is otherwise ready.
+		return textfile.Errorf("drained by an operator; %w", fault)
 	}
-	return n.Drainer.Err()
+	return cmp.Or(fault, drained)
 }
 
 // newAuditLog returns the node's audit log.

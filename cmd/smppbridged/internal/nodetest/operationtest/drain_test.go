@@ -73,6 +73,23 @@ func TestDrainEmptiesLeaderAndUndrainRestoresIt(t *testing.T) {
 	})
 }
 
+// A load balancer must not cut a drain short because the node has a fault too.
+func TestDrainComesFirstInReadiness(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		three := StartThree(t)
+		s := three.AwaitLeader()
+		wantAdminAnswer(s, "POST", "/v1/drain", `{"grace_ms":3600000}`, 200, `"draining": true`)
+		for _, other := range three.Nodes {
+			if other != s {
+				other.Stop()
+			}
+		}
+		s.Eventually("the node has lost its quorum", func() bool { return s.Cluster.Ready() != nil })
+		wantAdminAnswer(s, "GET", "/readyz", "", 503, `"error": "drained by an operator; `)
+		wantAdminAnswer(s, "POST", "/v1/cluster/leave", `{}`, 503, "not ready")
+	})
+}
+
 func TestDrainOfOnlyNodeNeedsForce(t *testing.T) {
 	InFakeTime(t, func(t *testing.T) {
 		s := StartSystem(t, func(o *node.Options) { o.HTTP.Listen = FreeAddr(t) })
