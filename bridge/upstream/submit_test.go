@@ -51,8 +51,8 @@ func TestStatuses(t *testing.T) {
 	}{
 		{smpp.StatusThrottled, store.OutcomeRetry, "ESME_RTHROTTLED", "096", "throttled"},
 		{smpp.StatusMsgQFul, store.OutcomeRetry, "ESME_RMSGQFUL", "096", "throttled"},
-		{smpp.StatusSysErr, store.OutcomeRetry, "ESME_RSYSERR", "021", "outage"},
-		{smpp.StatusInvBndSts, store.OutcomeRetry, "ESME_RINVBNDSTS", "021", "outage"},
+		{smpp.StatusSysErr, store.OutcomeRetry, "ESME_RSYSERR", "021", "declined"},
+		{smpp.StatusInvBndSts, store.OutcomeRetry, "ESME_RINVBNDSTS", "021", "declined"},
 		{smpp.StatusProhibited, store.OutcomeRetry, "ESME_RPROHIBITED", "055", "account"},
 		{smpp.StatusInvDstAdr, store.OutcomeRejected, "ESME_RINVDSTADR", "033", ""},
 		{smpp.StatusInvSrcAdr, store.OutcomeRejected, "ESME_RINVSRCADR", "053", ""},
@@ -69,6 +69,8 @@ func TestStatuses(t *testing.T) {
 			switch {
 			case a.Throttled:
 				blames = "throttled"
+			case a.Outage && a.Declined:
+				blames = "declined"
 			case a.Outage:
 				blames = "outage"
 			case a.Account:
