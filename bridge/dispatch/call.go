@@ -29,6 +29,7 @@ type call struct {
 	parts         int     // number of submit_sm, or 0 if the route is no SMPP route
 	debt          float64 // what the call has added to partsLoad.debt
 	partThrottled bool    // guarded by routeStates.mu
+	resumed       bool    // whether a late response has resumed its parts, guarded by routeStates.mu
 }
 
 // Messages can share a call only if they have the same batchKey and route.
