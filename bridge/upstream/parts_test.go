@@ -99,7 +99,7 @@ func (r *rig) wantParts(code string, parts ...int) provider.Answer {
 
 func TestLateResponseResumesTheMessage(t *testing.T) {
 	ok, throttled := reply{}, reply{status: smpp.StatusThrottled}
-	slowlyThrottled := reply{smpp.StatusThrottled, 2 * time.Second}
+	slowlyThrottled := reply{smpp.StatusThrottled, 2500 * time.Millisecond} // The last response follows the deadline.
 	for name, tt := range map[string]struct {
 		script []reply
 		parts  []int
