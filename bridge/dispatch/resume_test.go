@@ -132,6 +132,18 @@ func TestResumedCallCountsForTheCircuit(t *testing.T) {
 	})
 }
 
+func TestResumedCallsTakeNoTrafficFromABackup(t *testing.T) {
+	inPartsRig(t, "slow primary", withBackup, unlimited, func(t *testing.T, r *partsRig) {
+		r.smsc.stallWith(delaysSubmits(slices.Repeat([]time.Duration{6 * time.Second}, 2*circuitFailures)...))
+		r.notices(lengths(circuitFailures, 2)...)
+		pass(7 * time.Second)
+		r.code(1)
+		pass(time.Second)
+		r.wantSubmits(circuitFailures, 1)
+		pass(time.Minute)
+	})
+}
+
 func TestFailoverWaitsForNoLatePart(t *testing.T) {
 	inPartsRig(t, "frozen primary", withBackup, unlimited, func(t *testing.T, r *partsRig) {
 		r.smsc.stallWith(frozenFor(30 * time.Second))

@@ -176,10 +176,15 @@ func (l *link) commit(ctx context.Context, batch []delivery) {
 func (l *link) lateResponseHandler(outID string, toAnswer func(response) provider.Answer) func(response) {
 	return func(resp response) {
 		l.r.c.metrics.late.WithLabelValues(l.r.Name).Inc()
-		select {
-		case l.deliveries <- delivery{kind: kindLate, outID: outID, answer: toAnswer(resp)}:
-		default:
-		}
+		l.queueLate(outID, toAnswer(resp))
+	}
+}
+
+// queueLate queues a late answer for its commit. Only the reader goroutine may call it.
+func (l *link) queueLate(outID string, a provider.Answer) {
+	select {
+	case l.deliveries <- delivery{kind: kindLate, outID: outID, answer: a}:
+	default:
 	}
 }
 

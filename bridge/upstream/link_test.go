@@ -246,7 +246,7 @@ func TestLateAnswersAreBounded(t *testing.T) {
 	l := &link{pending: make(map[uint32]*pending), late: maxLateResponses}
 	wait := &pending{answered: make(chan response, 1)}
 	seq := l.expect(wait)
-	if _, code := l.giveUp(seq, wait, func(response) {}, codeTimeout); code != codeTimeout || len(l.pending) != 0 {
+	if _, code := l.giveUp(seq, wait, request{late: func(response) {}}, codeTimeout); code != codeTimeout || len(l.pending) != 0 {
 		t.Errorf("code = %q, pending requests = %d; want timeout and 0", code, len(l.pending))
 	}
 }

@@ -54,17 +54,23 @@ func (t transfer) sendRest(resp response) provider.Answer {
 			return t.unfinishedAnswer(resp)
 		}
 		t.link.pause(time.Until(due))
-		within := t.link.r.Timeout
+		q := request{before: t.until, within: t.link.r.Timeout}
 		if !t.isResumed() {
-			within = min(within, time.Until(t.until))
+			q.within = min(q.within, time.Until(t.until))
 		} else if !t.isWanted() || t.link.isLeaving() {
 			return t.unfinishedAnswer(resp)
 		}
+		// An unbind does not wait for a resumed part. Unless that is the last one, the message is then a fragment.
+		lossIsFinal := t.isResumed() && !t.isLast()
+		if lossIsFinal {
+			q.lost = func() { t.link.queueLate(t.call.OutID, answers[codePartial]) }
+		}
 		t.sentAt = time.Now()
+		q.late = t.handleLate
 		var code string
-		resp, code = t.link.exchange(t.parts[t.current], request{before: t.until, within: within, late: t.handleLate})
+		resp, code = t.link.exchange(t.parts[t.current], q)
 		switch {
-		case code == codeLost && t.isResumed() && !t.isLast(): // An unbind does not wait for the response.
+		case code == codeLost && lossIsFinal:
 			return answers[codePartial]
 		case code == codeLost, code == codeTimeout:
 			return answers[code]

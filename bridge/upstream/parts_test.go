@@ -106,13 +106,16 @@ func TestLateResponseResumesTheMessage(t *testing.T) {
 		kind   store.OutcomeKind
 		code   string
 	}{
-		"first part":             {[]reply{lateOK}, []int{1, 2, 3}, store.OutcomeAccepted, codeOK},
-		"second part":            {[]reply{ok, lateOK}, []int{1, 2, 3}, store.OutcomeAccepted, codeOK},
-		"last part":              {[]reply{ok, ok, lateOK}, []int{1, 2, 3}, store.OutcomeAccepted, codeOK},
-		"every part":             {[]reply{lateOK, lateOK, lateOK}, []int{1, 2, 3}, store.OutcomeAccepted, codeOK},
-		"first part throttled":   {[]reply{lateThrottled}, []int{1}, store.OutcomeRetry, "ESME_RTHROTTLED"},
-		"second part throttled":  {[]reply{ok, lateThrottled}, []int{1, 2, 2, 3}, store.OutcomeAccepted, codeOK},
-		"last part throttled":    {[]reply{ok, ok, lateThrottled}, []int{1, 2, 3, 3}, store.OutcomeAccepted, codeOK},
+		"first part":            {[]reply{lateOK}, []int{1, 2, 3}, store.OutcomeAccepted, codeOK},
+		"second part":           {[]reply{ok, lateOK}, []int{1, 2, 3}, store.OutcomeAccepted, codeOK},
+		"last part":             {[]reply{ok, ok, lateOK}, []int{1, 2, 3}, store.OutcomeAccepted, codeOK},
+		"every part":            {[]reply{lateOK, lateOK, lateOK}, []int{1, 2, 3}, store.OutcomeAccepted, codeOK},
+		"first part throttled":  {[]reply{lateThrottled}, []int{1}, store.OutcomeRetry, "ESME_RTHROTTLED"},
+		"second part throttled": {[]reply{ok, lateThrottled}, []int{1, 2, 2, 3}, store.OutcomeAccepted, codeOK},
+		"last part throttled":   {[]reply{ok, ok, lateThrottled}, []int{1, 2, 3, 3}, store.OutcomeAccepted, codeOK},
+		"throttled after the call's deadline": {
+			[]reply{ok, {smpp.StatusThrottled, 20 * time.Second}}, []int{1, 2, 2, 3}, store.OutcomeAccepted, codeOK,
+		},
 		"resumed part throttled": {[]reply{lateOK, throttled}, []int{1, 2, 2, 3}, store.OutcomeAccepted, codeOK},
 		"it stays throttled": {
 			append([]reply{lateOK}, slices.Repeat([]reply{slowlyThrottled}, 20)...),
@@ -172,16 +175,19 @@ func TestEachResumedPartMustBeWanted(t *testing.T) {
 func TestStopDoesNotWaitForResumedParts(t *testing.T) {
 	for name, tt := range map[string]struct {
 		parts int
+		after time.Duration // the second part's submit
 		code  string
 	}{
-		"a middle part is in flight": {3, codePartial},
-		"the last part is in flight": {2, ""},
+		"a middle part is in flight":  {3, time.Second, codePartial},
+		"a middle part has timed out": {3, 10 * time.Second, codePartial},
+		"the last part is in flight":  {2, time.Second, ""},
+		"the last part has timed out": {2, 10 * time.Second, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			inRig(t, func(t *testing.T, r *rig) {
 				r.centre.replies(lateOK, noReply)
 				d := r.timesOut(tt.parts)
-				pass(lateBy - r.route.Timeout + time.Second)
+				pass(lateBy - r.route.Timeout + tt.after)
 				start := time.Now()
 				r.stop()
 				if took, n := time.Since(start), d.running.Load(); took != 0 || n != 0 {

@@ -1,6 +1,8 @@
 package bridgetest
 
 import (
+	"context"
+	"errors"
 	"strings"
 	"testing"
 	"time"
@@ -149,6 +151,14 @@ func TestRouteWithoutQueriesNeverResends(t *testing.T) {
 		}, 1, store.StateSent, 0},
 		{"refused late", func(r *rig, out string) error {
 			return r.Settle(t.Context(), out, provider.Answer{Kind: store.OutcomeRejected, Ending: store.EndRejected, Err: "033"})
+		}, 1, store.StateFinal, store.EndRejected},
+		{"refused late, while no commit succeeds", func(r *rig, out string) error {
+			ctx, cancel := context.WithCancel(r.t.Context())
+			cancel()
+			if r.Settle(ctx, out, provider.Answer{Kind: store.OutcomeRejected, Ending: store.EndRejected, Err: "033"}) == nil {
+				return errors.New("the commit has not failed")
+			}
+			return nil
 		}, 1, store.StateFinal, store.EndRejected},
 		{"throttled late", func(r *rig, out string) error {
 			r.onCall(nil)
