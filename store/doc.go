@@ -22,17 +22,34 @@
 //
 // # Life of a message
 //
-//	Command    New state
-//	Accept     accepted   or "part" for a part of a long message; the parts
-//	             │        become final together with their joined message
-//	Begin      sending    the attempt is on disk before the API is called
-//	             │
-//	Finish     sent       or "retry" (certainly not sent), "uncertain" or "final"
-//	             │
-//	Report     final      the text is erased, and the receipt enters the outbox
-//	             │
-//	Delivered             the receipt leaves the outbox
-//	Purge                 the message is deleted
+// Each arrow names the command that changes the state.
+//
+//	   │ Accept
+//	   ▼
+//	accepted
+//	   │ Begin
+//	   ▼                    Begin
+//	sending ◄───────────────────────────────────────┐
+//	   │                                            │
+//	   ├─ Finish: certainly not sent ───────────► retry
+//	   │                                            ▲
+//	   │                                            │ Found, late Finish: not sent
+//	   │                                            │
+//	   ├─ Finish: no response; Lead ──────────► uncertain
+//	   │                                          │   │
+//	   │ Finish: sent                             │   │
+//	   ▼          Found, late Finish: sent        │   │
+//	 sent ◄───────────────────────────────────────┘   │
+//	   │ Report                                       │
+//	   ▼                    Report                    │
+//	 final ◄──────────────────────────────────────────┘
+//
+// An attempt is on disk before the API is called. Finish can also make a message final, and so can
+// Close (see below). A part of a long message has the state "part" instead of "accepted", and
+// becomes final together with its joined message.
+//
+// When a message becomes final, its text is erased, and its receipt enters the outbox. Delivered
+// removes the receipt from the outbox, and Purge deletes the message.
 //
 // An attempt without an outcome becomes uncertain when the leader changes (Lead) or when the
 // call times out (Finish). An uncertain message is not sent again while its outcome is unknown.
