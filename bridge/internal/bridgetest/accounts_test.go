@@ -103,6 +103,39 @@ func TestAccountSaysWhyItIsThrottled(t *testing.T) {
 	}, func(c *bridge.Config) { c.Paused = true })
 }
 
+func TestAccountIsNotToldToMakeARefusedBind(t *testing.T) {
+	const mustBind, mustChange = "must bind as receiver", "bind.types allows no client"
+	for settings, want := range map[string]string{
+		"bind: {types: [transmitter]}":                                         "",
+		"bind: {types: [transmitter, http]}, incoming: {ignore_replies: true}": "",
+		"bind: {types: [transmitter, http]}":                                   mustChange,
+		"bind: {types: [http]}":                                                mustChange,
+		`bind: {types: [transmitter]}, incoming: {dest_codes: ["1069"]}`:       mustChange,
+		"bind: {types: [transmitter, receiver]}":                               mustBind,
+		"bind: {types: [transceiver]}":                                         mustBind,
+		"rate: 100":                                                            mustBind,
+	} {
+		t.Run(settings, func(t *testing.T) {
+			inReplyRig(t, func(t *testing.T, r *rig) {
+				r.sendsToPhone("bank", "code")
+				r.comes(r.reply("thanks"))
+				r.putPolicy(strings.Replace(replyPolicy, "system_id: bank,", "system_id: bank, "+settings+",", 1))
+				pass(time.Second)
+				report, err := r.accountReporter().One(t.Context(), "bank")
+				if err != nil || report.Accounts[0].Outbox != 1 {
+					t.Fatalf("report = %+v, %v; want one waiting reply", report, err)
+				}
+				findings := strings.Join(report.Accounts[0].Findings, "\n")
+				for _, advice := range []string{mustBind, mustChange} {
+					if got := strings.Contains(findings, advice); got != (advice == want) {
+						t.Errorf("findings = %q; they have %q: %v", findings, advice, got)
+					}
+				}
+			})
+		})
+	}
+}
+
 func TestAccountSaysWhatItsClientDoesWrong(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		r.putPolicy(strings.Replace(promisePolicy, "system_id: any,", "system_id: any, dry_run: true,", 1))
