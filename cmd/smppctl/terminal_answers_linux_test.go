@@ -47,7 +47,8 @@ func TestConfigCheckGivesCausesInChinese(t *testing.T) {
 		{old: "ca_file: ca", new: "ca_file: .", chinese: "这是目录", english: "is a directory"},
 		{old: "credentials:", new: "notify: {url_file: secret}\ncredentials:", chinese: "第一行不是有效的地址", english: "not a URL"},
 		{old: "cert_file: cert", new: "cert_file: $CREDENTIALS_DIRECTORY/none", chinese: "未检查", english: "cluster.tls: not checked"},
-		{old: "credentials:", new: "policy: {file: none}\ncredentials:", chinese: "节点启动时需要", english: "the node needs it to start"},
+		{old: "credentials:", new: "policy: {file: none}\ncredentials:", chinese: "首次启动时需要", english: "the node needs it for its first start"},
+		{old: "credentials:", new: "policy: {file: none, follow: true}\ncredentials:", chinese: "节点启动时需要", english: "the node needs it to start"},
 		{old: `callback: {listen: "127.0.0.1`, new: `callback: {listen: "0.0.0.0`, chinese: "警告：callback.listen", english: "plain HTTP"},
 	} {
 		replacements := []string{"$CREDENTIALS_DIRECTORY/", ""}

@@ -101,7 +101,7 @@ func checkPolicyFits(cmd *cobra.Command, n *configs.Node, path string) error {
 	warnOfSkippedFiles(cmd, policy)
 	p, err := loadPolicy(policy)
 	if errors.Is(err, fs.ErrNotExist) {
-		explainWarnings(cmd, textfile.Errorf("policy.file: %s does not exist; the node needs it to start", policy))
+		explainWarnings(cmd, missingPolicyWarning(n.Policy))
 		return nil
 	}
 	if err != nil {
@@ -114,6 +114,14 @@ func checkPolicyFits(cmd *cobra.Command, n *configs.Node, path string) error {
 		explainWarnings(cmd, fmt.Errorf("%s: %w", policy, w))
 	}
 	return nil
+}
+
+// missingPolicyWarning says when a node needs its policy file.
+func missingPolicyWarning(p configs.NodePolicy) error {
+	if p.Follow {
+		return textfile.Errorf("policy.file: %s does not exist; the node needs it to start", p.File)
+	}
+	return textfile.Errorf("policy.file: %s does not exist; the node needs it for its first start, and can later start with its stored policy", p.File)
 }
 
 // explainWarnings prints warnings, which only a terminal gets translated.
