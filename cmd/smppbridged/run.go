@@ -51,7 +51,7 @@ func run(ctx context.Context, file string, stderr io.Writer) (err error) {
 	}
 	opts.DefaultID = defaultID
 	opts.RestartCheck = restartCheck
-	opts.ConfigFile, _ = filepath.Abs(file) // Only the console's first steps need it.
+	opts.ConfigFile, _ = filepath.Abs(file) // Only the console's advice needs it.
 	opts.ConfigHash = nodefiles.ReadConfigHash(file)
 	opts.Inherited = activation.Files(true)
 	if q, ok := stderr.(*logQueue); ok {

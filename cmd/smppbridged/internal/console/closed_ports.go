@@ -34,7 +34,7 @@ func (r *request) firstClosedPortVerdict(ports map[string]string) verdict {
 func (r *request) closedPortVerdict(account, port string) verdict {
 	v := verdict{State: stateNeedsYou, Sentence: r.t("closed_port."+port, account)}
 	if !r.caller.IsLimited() {
-		v.Detail = r.t("closed_port.how", port)
+		v.Detail = r.forThisNode(r.t("closed_port.how", port))
 	}
 	r.leadTo(&v, link{r.t("closed_port.open"), portSetup[port], !r.caller.IsLimited()})
 	return v

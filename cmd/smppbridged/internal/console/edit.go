@@ -130,6 +130,9 @@ type doneView struct {
 func (r *request) showDone(v doneView) error {
 	maps.DeleteFunc(v.Nodes, func(_, state string) bool { return state == adminapi.PolicyInForce })
 	v.Todos = r.words.Todos(v.PolicyChange)
+	for i, todo := range v.Todos {
+		v.Todos[i].Lines = r.forThisNode(todo.Lines)
+	}
 	v.Warnings = r.words.WarningsBesideTodos(v.PolicyChange)
 	if v.Diff != "" {
 		v.Changes = parsePolicyDiff(v.Diff)

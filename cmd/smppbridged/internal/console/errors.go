@@ -43,7 +43,7 @@ type errorView struct {
 
 func (r *request) showError(err error) {
 	status := statusOf(err)
-	view := r.newErrorView(status, err.Error())
+	view := r.newErrorView(status, r.forThisNode(err.Error()))
 	switch {
 	case status == http.StatusUnauthorized:
 		_ = r.redirect("/login?next=" + url.QueryEscape(r.returnPath())) // redirect always returns nil

@@ -19,7 +19,8 @@ var preferenceValues = map[string][]string{"lang": {"en", "zh"}, "theme": {"ligh
 type loginView struct {
 	Name, Next, Error string
 	OIDC              bool
-	Closed            bool // no user exists yet
+	Closed            bool   // no user exists yet
+	Command           string // adds the first user, or resets a password
 }
 
 func loginPage(r *request) error {
@@ -36,6 +37,10 @@ func renderLogin(r *request, status int, problem string) error {
 	}
 	view := loginView{Name: r.PostFormValue("name"), Next: localPath(r.FormValue("next")), Error: problem, OIDC: r.console.cfg.OIDC}
 	view.Closed = r.console.cfg.Guard.Closed()
+	view.Command = r.nodeCommand("user password NAME")
+	if view.Closed {
+		view.Command = r.nodeCommand("user add admin --role admin")
+	}
 	return r.render(page{Template: "login.html", Title: r.t("login.title"), Status: status, View: view})
 }
 

@@ -90,7 +90,10 @@ func (f *policyForm) review(r *request, applyErr error) error {
 	if applyErr != nil && policyRefusalOf(applyErr).Waiting == 0 {
 		f.Error = applyErr.Error()
 	}
-	f.Diff, f.Warnings = parsePolicyDiff(change.Diff), change.Warnings
+	f.Diff = parsePolicyDiff(change.Diff)
+	for _, warning := range change.Warnings {
+		f.Warnings = append(f.Warnings, r.forThisNode(warning))
+	}
 	return r.render(page{Template: "policy_review.html", Title: r.t("policy.review_title"), Status: statusOf(applyErr), View: f})
 }
 

@@ -77,6 +77,9 @@ func (r *request) problemRow(p adminapi.Problem) problemRow {
 	row := problemRow{Problem: p, Alert: alerts.Of(p.Name), URL: problemURL(p), Serious: p.Severity == adminapi.SeveritySerious,
 		Start: wording.MinuteOnDay(p.Since, r.now), End: wording.MinuteOnDay(p.RecoveredAt, r.now)}
 	row.Sentence, row.NextStep = p.In(r.words.Code)
+	if isOnAnotherNode := p.Kind == adminapi.KindNode && p.Object != r.console.cfg.Node; !isOnAnotherNode {
+		row.NextStep = r.forThisNode(row.NextStep)
+	}
 	row.Here = row.URL == r.URL.EscapedPath() || !r.audience().offers(row.URL)
 	row.Runbook, row.Cure = runbookURL(row.Alert), r.cureOf(row.Alert.Cure, p)
 	return row

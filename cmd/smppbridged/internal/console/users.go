@@ -20,8 +20,9 @@ func (c *Console) addUserPages() {
 }
 
 type usersView struct {
-	Rows  []userRow
-	Fault formFault
+	Rows     []userRow
+	Fault    formFault
+	AddFirst string // the command that adds the first user
 }
 
 type userRow struct {
@@ -41,7 +42,7 @@ func showUsers(r *request, fault formFault) error {
 	if err != nil {
 		return err
 	}
-	v := usersView{Fault: fault}
+	v := usersView{Fault: fault, AddFirst: r.nodeCommand("user add NAME --role admin")}
 	for _, u := range all.Users {
 		v.Rows = append(v.Rows, newUserRow(r, u))
 	}

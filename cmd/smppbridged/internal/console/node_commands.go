@@ -1,0 +1,42 @@
+package console
+
+import (
+	"path/filepath"
+	"strings"
+
+	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/runas"
+	"smppbridge/cmd/internal/wording"
+)
+
+// These are the commands that advice tells the user to run on the node. A command must stand before any
+// other that is its prefix.
+var (
+	commandsWithSocket = []string{"user add NAME --role admin", "user add admin --role admin", "user password NAME"}
+	commandsWithConfig = []string{
+		"accesskey replace FILE", "backup DIR --schedule=run", "backup DIR --schedule",
+		"config open api", "config open cmpp", "config open console", "doctor", "notify set",
+	}
+)
+
+// forThisNode adapts the commands in a text to this node. Advice is written for the service, whose
+// files need root. After "smppctl init --dir", smppctl must instead be told where the files are.
+func (r *request) forThisNode(advice string) string {
+	cfg := &r.console.cfg
+	if cfg.ConfigFile == "" || runas.IsServiceConfig(cfg.ConfigFile) {
+		return advice
+	}
+	var pairs []string
+	addFlag := func(commands []string, flag, path string) {
+		for _, command := range commands {
+			adapted := "smppctl " + command + " " + flag + " " + wording.ShellWord(path)
+			pairs = append(pairs, "sudo smppctl "+command, adapted, "smppctl "+command, adapted)
+		}
+	}
+	addFlag(commandsWithSocket, "--http", filepath.Join(cfg.DataDir, adminapi.SocketName))
+	addFlag(commandsWithConfig, "--config", cfg.ConfigFile)
+	return strings.NewReplacer(pairs...).Replace(advice)
+}
+
+// nodeCommand returns the whole command line for one of the listed commands.
+func (r *request) nodeCommand(command string) string { return r.forThisNode("sudo smppctl " + command) }
