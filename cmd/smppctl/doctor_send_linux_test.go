@@ -19,7 +19,7 @@ func TestDoctorSendAsksFirst(t *testing.T) {
 	out, dir, err := initAgainst(t, sim, func(http.ResponseWriter, *http.Request) bool { calls.Add(1); return false }, "--queue", shopQueue)
 	cli.Must(err)
 	config := dir + "/smppbridged.yaml"
-	wantParts(t, out, "doctor --send PHONE "+config, "Nobody is told", "backup DIR --schedule --config "+config, `Choose "Move" in the console`)
+	wantParts(t, out, "doctor --send PHONE "+config, "Nobody is told", "backup DIR --schedule --config "+config, `Choose "Migration" in the console`)
 	t.Chdir(t.TempDir())
 	calls.Store(0)
 	for _, c := range []struct{ flags, typed, want string }{

@@ -76,7 +76,7 @@ func overview() []panel {
 		colors: []threshold{{0.001, "green"}},
 	}, {
 		style: headline, title: "Delivery rate", unit: "percentunit", noValue: "no results",
-		description: "Delivered share of the last hour's results. Waiting and cancelled messages do not count. " +
+		description: "Delivery rate of the last hour's results. Waiting and cancelled messages do not count. " +
 			"Dry runs count as delivered, and accepted messages without a template as failed." + missesFirstOfMany,
 		queries: []query{q(deliveryRate(""), "delivered")},
 		colors:  deliveryColors(),
@@ -133,7 +133,7 @@ func accounts() []panel {
 	return []panel{
 		{
 			style: list, title: "Lowest delivery rates", unit: "percentunit", noValue: "no results",
-			description: "Delivered share of the last hour's results, for the twelve accounts with the lowest." + missesFirstOfMany,
+			description: "Delivery rate of the last hour's results, for the twelve accounts with the lowest." + missesFirstOfMany,
 			queries:     []query{q("bottomk(12, "+deliveryRate("account")+")", "{{account}}")},
 			colors:      deliveryColors(),
 		},

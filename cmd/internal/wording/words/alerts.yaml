@@ -135,6 +135,7 @@ problem.BudgetSpent: ["{object} has spent its budget", "{object} 的预算已用
 
 # templates.go
 problem.TemplateDeliversLess: ["{object}: the delivered share is {percent} percentage points below usual", "{object}：送达率比平时低 {percent} 个百分点"]
+problem.TemplateDeliversLess.console: ["{object}: the delivery rate is {percent} percentage points below usual", "{object}：送达率比平时低 {percent} 个百分点"]
 problem.TemplateBlocked: ["Alibaba Cloud refuses the template {object} or its signature", "阿里云拒绝了模板 {object} 或其签名"]
 problem.TemplateBlocked.policy: ["Accepted messages of the template {object} have failed, because the policy lacks the template or a route for them", "模板 {object} 的已受理短信发送失败：策略中缺少该模板或可用的通道"]
 problem.TemplateBlocked.signature: ["The provider rejects a signature in messages of the template {object}", "服务商拒绝了模板 {object} 的短信所用的签名"]

@@ -42,7 +42,7 @@ cluster.add.no_route: ["cannot reach the new machine: {1}", "无法访问新机�
 cluster.add.no_config: ["{1}; name the node's configuration with --config", "{1}；请用 --config 指定节点的配置文件"]
 cluster.add.owner: ["{1}; run this command with sudo, or as the owner of the node's files", "{1}；请用 sudo 或以节点文件属主的身份运行"]
 cluster.add.not_running: ["cannot ask this node: {1}. It must be running, and this command needs sudo or the owner of its files.", "无法访问本节点：{1}。节点必须正在运行，且本命令需要用 sudo 或以节点文件属主的身份运行。"]
-cluster.add.no_leader: ["{1} is not in a cluster with a leader ({2}). Start the other members, or see \"Lost majority\" in the manual's recovery.md.", "{1} 不在有主节点的集群中（{2}）。请启动其他成员，或参见手册 recovery.md 的“Lost majority”一节。"]
+cluster.add.no_leader: ["{1} is not in a cluster with a leader ({2}). Start the other members, or see \"Lost majority\" in the manual's recovery.md.", "{1} 不在有主节点的集群中（{2}）。请启动其他成员，或参见手册 recovery.md 的“多数节点损坏”一节。"]
 cluster.add.manual: ["this cluster has its own certificates, or runs without TLS. So add the node by hand, with smppctl cluster certs and smppctl cluster join: see \"With your own certificates\" in the manual's cluster.md.", "本集群使用自有证书，或未启用 TLS。请用 smppctl cluster certs 和 smppctl cluster join 手动添加节点，步骤见手册 cluster.md 的“使用自己的证书”一节。"]
 cluster.add.address_taken: ["{1} is the address of the member {2}. To replace that member, give its name.", "{1} 是成员 {2} 的地址。如要替换该成员，请使用它的节点名。"]
 cluster.add.answers: ["{1} is a member, and still answers at {2}. Choose another name, or stop that node before you replace it.", "{1} 已是集群成员，且仍在 {2} 上响应。请换一个节点名，或先停止该节点再替换。"]

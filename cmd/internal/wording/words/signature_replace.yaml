@@ -15,6 +15,7 @@ replace.accounts_hint: ["Select an account only if it has its own list of signat
 replace.preview: ["Preview", "预览"]
 replace.question: ["Replace 【{1}】 with 【{2}】?", "将【{1}】更换为【{2}】？"]
 replace.effects: ["Queued messages get the new signature too. Duplicate detection (dedupe) and the limits per phone number start afresh.", "排队中的短信也将使用新签名。去重（dedupe）和单个号码的频率限制将重新计数。"]
+replace.effects.console: ["Waiting messages get the new signature too. Duplicate detection (dedupe) and the limits per phone number start afresh.", "等待中的短信也将使用新签名。去重（dedupe）和单个号码的频率限制将重新计数。"]
 replace.users: ["Accounts that may use the new signature: {1}.", "可使用新签名的账号：{1}。"]
 replace.button: ["Replace the signature", "确认更换"]
 replace.heading: ["【{1}】 is replaced with 【{2}】", "已将【{1}】更换为【{2}】"]

@@ -1,6 +1,7 @@
 successor.label: ["Replace {1}…", "更换模板 {1}…"]
 successor.title: ["Replace the template {1}", "更换模板 {1}"]
 successor.effect: ["{2} replaces {1}. Queued messages, and new ones that name {1}, are sent with {2}.", "由 {2} 接替 {1}。排队中的短信，以及之后仍指定 {1} 的短信，都改用 {2} 发送。"]
+successor.effect.console: ["{2} replaces {1}. Waiting messages, and new ones that name {1}, are sent with {2}.", "由 {2} 接替 {1}。等待中的短信，以及之后仍指定 {1} 的短信，都改用 {2} 发送。"]
 successor.settings: ["Its caps, counterparts at other providers, variable rules (vars, including shorten) and entries in routes' lists do not carry over. First copy those that you need in the policy.", "旧模板的总量限制、其他服务商的对应模板、变量规则（vars，含 shorten）以及通道模板列表中的条目都不会转到新模板。如仍需要，请先在策略中复制。"]
 successor.has_entry: ["That is because {2} is already in the policy. If nothing uses it yet, remove it first: it then takes over all settings of {1}.", "这是因为 {2} 已在策略中。如果它尚未使用，可先将它删除再更换，即可沿用 {1} 的全部设置。"]
 successor.keeps: ["The settings of {1} stay: the clients' wording, vars (including shorten), caps, counterparts, and its places in the lists of accounts and routes. If {2} has a wider variable attribute, loosen vars in the policy too.", "{1} 的设置全部保留：客户端措辞、变量规则（vars，含 shorten）、总量限制、其他服务商的对应模板，以及账号和通道模板列表中的条目。如果 {2} 的变量属性更宽，请同时在策略中放宽 vars。"]
@@ -37,3 +38,4 @@ edit.successor_accounts: ["To replace {2}, first allow {1} for these accounts: {
 edit.successor_accounts.console: ["To replace {2}, first allow {1} for these accounts: {3}.", "要更换 {2}，请先允许以下账号使用 {1}：{3}。"]
 edit.successor_route: ["No route of the account {2} can send {1}. In the policy, allow it on a route whose provider has approved it.", "账号 {2} 没有可发送 {1} 的通道。请在策略中把它加入已审核通过该模板的通道。"]
 edit.successor_unfit: ["Some queued messages could not be sent with {1} ({3}). In the policy, give it the vars and routes of {2}, and allow it for the accounts of those messages.", "有 {3} 条排队中的短信无法改用 {1} 发送。请在策略中为它设置与 {2} 相同的 vars 和通道，并允许这些短信所属的账号使用它。"]
+edit.successor_unfit.console: ["Some waiting messages could not be sent with {1} ({3}). In the policy, give it the vars and routes of {2}, and allow it for the accounts of those messages.", "有 {3} 条等待中的短信无法改用 {1} 发送。请在策略中为它设置与 {2} 相同的 vars 和通道，并允许这些短信所属的账号使用它。"]
