@@ -21,7 +21,7 @@ api_error.limited: ["is limited to these accounts", "您的权限仅限部分账
 api_error.central_pause: ["an operator of all accounts has set this pause", "此暂停须由不限账号的操作员修改或解除。"]
 api_error.majority: ["a majority", "多数节点不可用，请查看控制台的“节点”页，或运行 smppctl cluster status。"]
 api_error.leader: ["cannot reach the leader", "本节点无法连接主节点，请改用其他节点。"]
-api_error.host: ["is not a name of this listener", "节点不接受此主机名。请改用 IP 地址，或把它加入 http.names。命令 sudo smppctl config open console ADDRESS --name HOST 可以代为添加，但同时会开启登录验证；ADDRESS 是当前的 http.listen。用 init --dir DIR 创建的节点，请去掉 sudo，并加上 --config DIR/smppbridged.yaml。"]
+api_error.host: ["is not a name of this listener", "节点不接受此主机名。请改用 IP 地址，或把它加入 http.names。命令 sudo smppctl config open console ADDRESS --name HOST 可以代为添加，但同时会开启登录验证；ADDRESS 是当前的 http.listen。"]
 api_error.too_old: ["the node is too old", "节点版本过旧，不支持此命令，或 --http 不是它的管理端口。"]
 api_error.trace: ["a trace is running", "已有抓包正在进行，请等待其结束。"]
 api_error.no_trace: ["no such trace", "抓包文件不存在，请重新抓包。"]

@@ -1,6 +1,7 @@
 package console
 
 import (
+	"net/netip"
 	"path/filepath"
 	"strings"
 
@@ -26,6 +27,10 @@ func (r *request) forThisNode(advice string) string {
 	if cfg.ConfigFile == "" || runas.IsServiceConfig(cfg.ConfigFile) {
 		return advice
 	}
+	configFile, dataDir := cfg.ConfigFile, cfg.DataDir
+	if r.isStranger() { // A path usually contains the name of a Unix user.
+		configFile, dataDir = "DIR/smppbridged.yaml", "DIR/data"
+	}
 	var pairs []string
 	addFlag := func(commands []string, flag, path string) {
 		for _, command := range commands {
@@ -33,9 +38,17 @@ func (r *request) forThisNode(advice string) string {
 			pairs = append(pairs, "sudo smppctl "+command, adapted, "smppctl "+command, adapted)
 		}
 	}
-	addFlag(commandsWithSocket, "--http", filepath.Join(cfg.DataDir, adminapi.SocketName))
-	addFlag(commandsWithConfig, "--config", cfg.ConfigFile)
+	addFlag(commandsWithSocket, "--http", filepath.Join(dataDir, adminapi.SocketName))
+	addFlag(commandsWithConfig, "--config", configFile)
 	return strings.NewReplacer(pairs...).Replace(advice)
+}
+
+// isStranger reports whether the caller has no role, and may be on another machine.
+func (r *request) isStranger() bool {
+	address, _ := netip.ParseAddr(r.caller.Address)
+	isProxied := r.Header.Get("X-Forwarded-For") != "" || r.Header.Get("Forwarded") != ""
+	isLocal := address.IsLoopback() && !isProxied
+	return r.caller.Role == adminapi.None && !isLocal
 }
 
 // nodeCommand returns the whole command line for one of the listed commands.

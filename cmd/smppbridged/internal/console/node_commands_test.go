@@ -10,6 +10,7 @@ import (
 
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/runas"
+	"smppbridge/cmd/smppbridged/internal/access"
 )
 
 func requestOnNode(t *testing.T, configFile string) *request {
@@ -34,6 +35,16 @@ func TestNextStepOfAProblemFitsItsNode(t *testing.T) {
 		p := adminapi.Problem{Kind: tt.kind, Object: tt.object, NextEnglish: advice}
 		if got := requestOnNode(t, tt.configFile).problemRow(p).NextStep; got != tt.want {
 			t.Errorf("%s: next step = %q, want %q", name, got, tt.want)
+		}
+	}
+}
+
+func TestAnonymousVisitorSeesPathsOnlyOnTheNode(t *testing.T) {
+	for address, want := range map[string]string{"127.0.0.1": "/home/li/sms/", "::1": "/home/li/sms/", "192.0.2.7": "DIR/"} {
+		r := requestOnNode(t, "/home/li/sms/smppbridged.yaml")
+		r.caller = access.Caller{Address: address}
+		if got := r.nodeCommand("doctor"); got != "smppctl doctor --config "+want+"smppbridged.yaml" {
+			t.Errorf("visitor at %s: command = %q, want the folder %s", address, got, want)
 		}
 	}
 }

@@ -121,7 +121,7 @@ func missingPolicyWarning(p configs.NodePolicy) error {
 	if p.Follow {
 		return textfile.Errorf("policy.file: %s does not exist; the node needs it to start", p.File)
 	}
-	return textfile.Errorf("policy.file: %s does not exist; the node needs it for its first start, and can later start with its stored policy", p.File)
+	return textfile.Errorf("policy.file: %s does not exist; the node needs it for its first start, and so does this check; later starts can use the stored policy", p.File)
 }
 
 // explainWarnings prints warnings, which only a terminal gets translated.

@@ -404,7 +404,7 @@ func (s *firstSetup) sayNextSteps(folder *setup.Folder, password string) {
 		s.say("nobody_told", cli.NodeCommand("notify set", folder.Path(setup.ConfigFile)))
 	}
 	s.say("backup", backupCommand(folder))
-	s.say("move")
+	s.say(cli.TerminalOrPipe(s.Cmd.OutOrStdout(), "move.console", "move"))
 }
 
 // backupCommand returns the command that schedules the backups of the folder's node.

@@ -1,7 +1,7 @@
 # What "smppctl config check" says about a configuration as a whole.
 '%s does not fit %s: %w': '策略 %s 与节点配置 %s 不匹配：%w'
 'policy.file: %s does not exist; the node needs it to start': 'policy.file：%s 不存在，节点启动时需要该文件'
-'policy.file: %s does not exist; the node needs it for its first start, and can later start with its stored policy': 'policy.file：%s 不存在。节点首次启动时需要该文件，此后可以用已保存的策略启动'
+'policy.file: %s does not exist; the node needs it for its first start, and so does this check; later starts can use the stored policy': 'policy.file：%s 不存在。节点首次启动时需要该文件，本项检查也需要；此后节点可以用已保存的策略启动'
 '%s: not checked; set CREDENTIALS_DIRECTORY to a folder with the service''s credentials': '%s：未检查；请将 CREDENTIALS_DIRECTORY 设为存放服务密钥的目录'
 '%w; the node starts only if the service''s environment provides these credentials': '%w。服务的运行环境必须提供该密钥，节点才能启动'
 
