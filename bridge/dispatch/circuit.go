@@ -38,7 +38,7 @@ const (
 	exemptMainland
 	// exemptUnrefused exempts each message until the API has refused that message. Trying is
 	// safe, because a refused API call sends nothing. It is also used if only the stricter count for
-	// messages with a backup route has opened the circuit.
+	// messages with a backup route has opened the circuit, or if a late response has resumed a call.
 	exemptUnrefused
 )
 

@@ -132,16 +132,19 @@ func TestResumedCallCountsForTheCircuit(t *testing.T) {
 	})
 }
 
+// After timeouts have opened the circuit, resumed calls admit only the messages without a backup route.
 func TestResumedCallsTakeNoTrafficFromABackup(t *testing.T) {
-	inPartsRig(t, "slow primary", withBackup, unlimited, func(t *testing.T, r *partsRig) {
-		r.smsc.stallWith(delaysSubmits(slices.Repeat([]time.Duration{6 * time.Second}, 2*circuitFailures)...))
-		r.notices(lengths(circuitFailures, 2)...)
-		pass(7 * time.Second)
-		r.code(1)
-		pass(time.Second)
-		r.wantSubmits(circuitFailures, 1)
-		pass(time.Minute)
-	})
+	for backupHas, codesByBackup := range map[string]int{"SMS_1, SMS_2": 1, "SMS_1": 1, "SMS_2": 0} {
+		inPartsRig(t, backupHas, withBackup+", templates: ["+backupHas+"]", unlimited, func(t *testing.T, r *partsRig) {
+			r.smsc.stallWith(delaysSubmits(slices.Repeat([]time.Duration{6 * time.Second}, 2*circuitFailures)...))
+			r.notices(lengths(circuitFailures, 2)...)
+			pass(7 * time.Second)
+			r.code(1)
+			pass(time.Second)
+			r.wantSubmits(circuitFailures+1-codesByBackup, codesByBackup)
+			pass(time.Minute)
+		})
+	}
 }
 
 func TestFailoverWaitsForNoLatePart(t *testing.T) {

@@ -28,16 +28,16 @@ func (o *Outcomes) Settle(ctx context.Context, outID string, a provider.Answer) 
 			return nil // the outcome is still unknown
 		}
 	}
-	err = o.commitLate(ctx, late)
-	if err != nil {
+	if err := o.commitLate(ctx, late); err != nil {
 		// The provider never repeats an answer, and this node may only be isolated for a while.
 		o.node.Go(func(ctx context.Context) { // exits when the commit succeeds or the node stops
 			if err := o.commitLate(ctx, late); err != nil {
 				o.node.Log.Warn("late answer not recorded; its attempt stays uncertain", "err", err)
 			}
 		})
+		return fmt.Errorf("%w; retrying", err)
 	}
-	return err
+	return nil
 }
 
 // commitLate commits a late outcome, and matches the reports that have overtaken it.
