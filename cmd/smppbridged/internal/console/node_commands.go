@@ -3,6 +3,7 @@ package console
 import (
 	"net/netip"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"smppbridge/cmd/internal/adminapi"
@@ -46,7 +47,8 @@ func (r *request) forThisNode(advice string) string {
 // isStranger reports whether the caller has no role, and may be on another machine.
 func (r *request) isStranger() bool {
 	address, _ := netip.ParseAddr(r.caller.Address)
-	isProxied := r.Header.Get("X-Forwarded-For") != "" || r.Header.Get("Forwarded") != ""
+	hasHeader := func(name string) bool { return r.Header.Get(name) != "" }
+	isProxied := slices.ContainsFunc([]string{"Forwarded", "X-Forwarded-For", "X-Forwarded-Proto", "X-Real-Ip"}, hasHeader)
 	isLocal := address.IsLoopback() && !isProxied
 	return r.caller.Role == adminapi.None && !isLocal
 }
