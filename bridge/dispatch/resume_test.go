@@ -147,6 +147,35 @@ func TestResumedCallsTakeNoTrafficFromABackup(t *testing.T) {
 	}
 }
 
+func TestResumedCallExemptsOnlyAfterTimeouts(t *testing.T) {
+	for name, tt := range map[string]struct {
+		change func(*routeState)
+		want   exemption
+	}{
+		"timeouts":      {func(*routeState) {}, exemptUnrefused},
+		"a refusal":     {func(x *routeState) { x.unanswered = nil }, exemptNone},
+		"no connection": {func(x *routeState) { x.circuit.offline = true }, exemptNone},
+		"closed again":  {func(x *routeState) { x.circuit.close(time.Now()) }, exemptNone},
+	} {
+		inRigWith(t, name, fmt.Sprintf(partsPolicy, "qps: 20"), func(t *testing.T, r *rig) {
+			(&partsRig{rig: r}).code(2)
+			p := r.planned(r.node.Store.LastNumber())
+			c := &call{route: r.route("carrier"), members: []plannedMessage{p}}
+			x := r.routes.get(c.route)
+			x.circuit.become(circuitOpen, time.Now())
+			x.unanswered = []unansweredCall{{call: c}}
+			x.outages.add(p.phone())
+			tt.change(x)
+			done := r.routes.noteResumed(c)
+			defer done()
+			exempts := tt.want != exemptNone
+			if x.circuit.exempt != tt.want || exempts != (x.outages == nil) {
+				t.Errorf("exemption = %d, outages = %v; want %d, and outages only without it", x.circuit.exempt, x.outages, tt.want)
+			}
+		})
+	}
+}
+
 func TestFailoverWaitsForNoLatePart(t *testing.T) {
 	inPartsRig(t, "frozen primary", withBackup, unlimited, func(t *testing.T, r *partsRig) {
 		r.smsc.stallWith(frozenFor(30 * time.Second))
