@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"smppbridge/bridge/internal/latecancel"
 	"smppbridge/bridge/provider"
 	"smppbridge/store"
 )
@@ -41,6 +42,9 @@ type Where struct {
 	// SecondOf is the id of the original.
 	SecondSMS string `json:"second_sms,omitempty"`
 	SecondOf  string `json:"second_of,omitempty"`
+	// RetryCancelled is true if an operator cancelled the message while its call was running or
+	// uncertain. That call may have sent it, but there is no further one.
+	RetryCancelled bool `json:"retry_cancelled,omitempty"`
 	// AsOf is set only if this node could not reach the leader. The other fields may then be
 	// out of date. They show the message as it was at the time AsOf.
 	AsOf time.Time `json:"as_of,omitzero"`
@@ -119,6 +123,7 @@ func (b *Bridge) where(ctx context.Context, found storedMessage) Where {
 		w.SecondOf = m.Shape.Spell(st.Partner)
 	}
 	w.Code = m.Code
+	w.RetryCancelled = latecancel.ForbidsRetry(b.policy.Load(), &m, &st)
 	w.Class, w.Template, w.Tries = m.Class, m.TemplateCode, int(st.Tries)
 	if st.Attempt != 0 {
 		if a, err := b.state.Store.Attempt(st.Attempt); err == nil {

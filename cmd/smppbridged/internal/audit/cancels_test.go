@@ -4,8 +4,11 @@ import (
 	"testing"
 	"time"
 
+	"smppbridge/bridge"
 	"smppbridge/cluster/testdata/faketime"
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/store"
+	"smppbridge/store/journal"
 )
 
 func TestCancellerIsNamedOnlyWithEvidence(t *testing.T) {
@@ -42,6 +45,29 @@ func TestCancellerIsNamedOnlyWithEvidence(t *testing.T) {
 	}
 }
 
+// A message whose retry an operator has cancelled can end days later. After its purge, only its
+// history shows that it was under way.
+func TestCancellerOfAMessageThatEndsLate(t *testing.T) {
+	at := time.Date(2026, 1, 5, 9, 0, 0, 0, time.UTC)
+	entries := []adminapi.AuditEntry{{By: "li", Action: actionCancel, Target: "account=shop", At: at.Add(time.Minute)}}
+	for _, c := range []struct {
+		m    adminapi.Message
+		want string
+	}{
+		{adminapi.Message{}, "client/"},
+		{adminapi.Message{Where: bridge.Where{Tries: 1, RetryCancelled: true}}, "operator/li"},
+		{adminapi.Message{Where: bridge.Where{Tries: 1}}, "/"},
+		{adminapi.Message{Steps: []journal.Event{{Why: store.ReasonHeld.String()}}}, "/"},
+	} {
+		c.m.SystemID = "shop"
+		c.m.AcceptedAt = at
+		c.m.ChangedAt = at.Add(48 * time.Hour)
+		if party, operator := cancellerOf(entries, &c.m); party+"/"+operator != c.want {
+			t.Errorf("%+v: canceller = %s/%s, want %s", c.m, party, operator, c.want)
+		}
+	}
+}
+
 func TestCancellerIsUnknownBeforeTheOldestEntry(t *testing.T) {
 	faketime.Test(t, func(t *testing.T) {
 		c := startCluster(t, 1)
@@ -53,6 +79,10 @@ func TestCancellerIsUnknownBeforeTheOldestEntry(t *testing.T) {
 			m.ChangedAt = l.now().Add(offset)
 			if party, _ := new(History).Canceller(c.Store(0), &m); party != want {
 				t.Errorf("cancelled %v after the oldest entry: canceller = %q, want %q", offset, party, want)
+			}
+			m.RetryCancelled = true
+			if party, _ := new(History).Canceller(c.Store(0), &m); party != adminapi.CancelledByOperator {
+				t.Errorf("retry cancelled %v after the oldest entry: canceller = %q, want an operator", offset, party)
 			}
 		}
 	})

@@ -50,6 +50,8 @@ type Config struct {
 	ClosedPorts func() map[string]string
 	// IsNew reports whether the cluster has accepted only a few messages. It may be nil.
 	IsNew func() bool
+	// Uncertain returns the number of uncertain messages in the cluster. It may be nil.
+	Uncertain func() int
 }
 
 // A Console serves the web interface of one node.
