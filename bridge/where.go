@@ -42,7 +42,7 @@ type Where struct {
 	// SecondOf is the id of the original.
 	SecondSMS string `json:"second_sms,omitempty"`
 	SecondOf  string `json:"second_of,omitempty"`
-	// RetryCancelled is true if an operator cancelled the message while its call was running or
+	// RetryCancelled is true if the message was cancelled while its call was running or
 	// uncertain. That call may have sent it, but there is no further one.
 	RetryCancelled bool `json:"retry_cancelled,omitempty"`
 	// AsOf is set only if this node could not reach the leader. The other fields may then be

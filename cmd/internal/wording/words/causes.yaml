@@ -2,7 +2,7 @@
 message.cancelled.client: ["Cancelled by the client", "已被客户端撤销"]
 message.cancelled.operator: ["Cancelled by an operator", "已被操作员撤销"]
 message.cancelled.named: ["Cancelled by the operator {1}", "已被操作员 {1} 撤销"]
-message.retry_cancelled: ["An operator cancelled it while it was being sent or uncertain. That came too late for this attempt, but prevents any retry.", "操作员撤销这条短信时，它正在发送或待核实。撤销无法阻止这次发送，但此后不再重试。"]
+message.retry_cancelled: ["It was cancelled while it was being sent or uncertain. That was too late for the call in progress, but prevents a retry.", "这条短信被撤销时正在发送或待核实。撤销无法阻止已发起的调用，但此后不再重试。"]
 step.ended.cancelled: ["Cancelled", "已撤销"]
 message.pause_reason: ["Reason for the pause: {1}", "暂停原因：{1}"]
 wait.phone_limit.minute: ["The phone number has reached its limit of {1} per minute.", "该手机号已达每分钟 {1} 条的上限。"]

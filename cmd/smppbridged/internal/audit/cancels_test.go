@@ -80,10 +80,6 @@ func TestCancellerIsUnknownBeforeTheOldestEntry(t *testing.T) {
 			if party, _ := new(History).Canceller(c.Store(0), &m); party != want {
 				t.Errorf("cancelled %v after the oldest entry: canceller = %q, want %q", offset, party, want)
 			}
-			m.RetryCancelled = true
-			if party, _ := new(History).Canceller(c.Store(0), &m); party != adminapi.CancelledByOperator {
-				t.Errorf("retry cancelled %v after the oldest entry: canceller = %q, want an operator", offset, party)
-			}
 		}
 	})
 }

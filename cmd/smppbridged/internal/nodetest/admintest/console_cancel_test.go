@@ -24,10 +24,10 @@ func TestConsoleCancelsDuringAnOutage(t *testing.T) {
 		s.Eventually("the message is uncertain", func() bool { return s.State(id) == store.StateUncertain })
 		then := func() string { return Decoded[adminapi.Uncertain](s, "/v1/uncertain").Messages[0].Then }
 		Want(t, "next step before the cancel", then(), "resend")
-		c.Browse(200, "/messages/"+id).Shows("!An operator cancelled it")
+		c.Browse(200, "/messages/"+id).Shows("!It was cancelled while")
 
 		p := c.Browse(200, "/accounts/test")
-		p.Shows("being sent or uncertain: 1", "the same ref")
+		p.Shows("being sent or uncertain: 1", "the same ref", "!1 message is waiting")
 		const done = "/accounts/test?cancelled=0&under_way=1"
 		p.Submit(303, "Cancel 1", "confirm", "1").LeadsTo(done)
 		c.Browse(200, done).Shows("no longer retried: 1", "the same ref", "No message of test is waiting")
@@ -36,6 +36,6 @@ func TestConsoleCancelsDuringAnOutage(t *testing.T) {
 		s.Eventually("the message is final", func() bool { return s.State(id) == store.StateFinal })
 		Want(t, "state in the receipt", esme.Receipt(id).State, smpp.StateUnknown)
 		Want(t, "sent messages", s.SMSCount(Phone), 0)
-		c.Browse(200, "/messages/"+id).Shows("An operator cancelled it")
+		c.Browse(200, "/messages/"+id).Shows("It was cancelled while")
 	})
 }
