@@ -136,7 +136,29 @@ func TestWhereFindsTheWaitingRestOfAPurgedList(t *testing.T) {
 	})
 }
 
-// Message 10 in the format dec10 and message 16 in the default format both have the id 0000000010.
+// shareAnID returns the id of both message 10, of the account "quota", and message 16, which starts a list.
+func (s listSite) shareAnID(receipt uint8) string {
+	other := s.Bind("quota", smpp.Transmitter)
+	for range 15 {
+		other.MustSubmit(Phone, "private", func(m *smpp.SubmitSM) { m.RegisteredDelivery = receipt })
+	}
+	id := s.sendByHTTP()
+	Want(s.T, "the shared id", id, "0000000010")
+	s.awaitDelivered(18)
+	return id
+}
+
+func TestForgottenMessageDoesNotLeadToAPurgedList(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		s := startListSite(t, "hex10")
+		id := s.shareAnID(smpp.RegisteredDeliveryAlways)
+		s.purge()
+		s.forget(Phone, false)
+		s.Root.Expect(404, "GET /v1/messages/"+id)
+		s.Root.Expect(200, "GET /v1/messages/"+id+".16")
+	})
+}
+
 func TestForgottenListDoesNotLeadToAnotherAccount(t *testing.T) {
 	for _, tt := range []struct {
 		name    string
@@ -145,18 +167,12 @@ func TestForgottenListDoesNotLeadToAnotherAccount(t *testing.T) {
 		want    string
 	}{
 		{"both stored", false, 0, "137****0002 delivered"},
-		{"list purged", true, 1, "137****0002 delivered purged"},
+		{"list purged", true, smpp.RegisteredDeliveryAlways, "137****0002 delivered purged"},
 		{"both purged", true, 0, "137****0002 delivered purged"},
 	} {
 		RunInFakeTime(t, tt.name, func(t *testing.T) {
 			s := startListSite(t, "hex10")
-			other := s.Bind("quota", smpp.Transmitter)
-			for range 15 {
-				other.MustSubmit(Phone, "private", func(m *smpp.SubmitSM) { m.RegisteredDelivery = tt.receipt })
-			}
-			id := s.sendByHTTP()
-			Want(t, "the shared id", id, "0000000010")
-			s.awaitDelivered(18)
+			id := s.shareAnID(tt.receipt)
 			if tt.purge {
 				s.purge()
 			}
