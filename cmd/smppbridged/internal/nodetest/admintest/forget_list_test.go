@@ -188,3 +188,18 @@ func TestForgottenListDoesNotLeadToAnotherAccount(t *testing.T) {
 		})
 	}
 }
+
+func TestSharedIDIsFoundBeforeItsImport(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		s := startListSite(t, "hex10")
+		hold, err := s.Journal.Hold(t.Context())
+		Want(t, "error of the hold", err, nil)
+		defer hold.Release()
+		other := s.Bind("quota", smpp.Transmitter)
+		for range 16 {
+			other.MustSubmit(Phone, "private")
+		}
+		own := s.User("xray", "view", "quota").Expect(200, "GET /v1/messages/0000000010")
+		Want(t, "account", own.Field("system_id"), "quota")
+	})
+}
