@@ -2,6 +2,7 @@ package delivery
 
 import (
 	"fmt"
+	"log/slog"
 	"slices"
 	"strings"
 	"sync"
@@ -98,6 +99,23 @@ func TestOldBindThatNeedsReceiptParameters(t *testing.T) {
 			})
 		})
 	}
+}
+
+// A collector that indexes the log refuses a line whose key has another type than usual.
+func TestOldBindIsLoggedWithItsAddressAsText(t *testing.T) {
+	t.Parallel()
+	inRig(t, func(t *testing.T, r *rig) {
+		var log strings.Builder
+		pass(time.Second)
+		r.node.Log = slog.New(slog.NewJSONHandler(&log, nil))
+		r.receivePicky(0x33, smpp.StatusMissingOptParam, smpp.StatusOK)
+		r.queue("any", 1)
+		pass(5 * time.Second)
+		want := fmt.Sprintf(`now gets them","system_id":"any","remote":%q}`, r.newestReceiver().RemoteAddr())
+		if !strings.Contains(log.String(), want) {
+			t.Errorf("the log lacks %s:\n%s", want, &log)
+		}
+	})
 }
 
 // A refused receipt returns to the bind that refused it, and the account's other binds keep
