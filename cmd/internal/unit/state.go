@@ -126,7 +126,8 @@ func lastError(journal, runningPID string) string {
 		if json.Unmarshal([]byte(line), &entry) != nil {
 			continue // A message with control characters is no JSON string.
 		}
-		output[entry.PID] = append(output[entry.PID], entry.Message)
+		message := strings.TrimPrefix(entry.Message, "<3>") // With SyslogLevelPrefix=no, an error keeps its priority.
+		output[entry.PID] = append(output[entry.PID], message)
 		if entry.PID != systemdPID && entry.PID != runningPID {
 			lastPID = entry.PID
 		}

@@ -61,6 +61,7 @@ func TestLastError(t *testing.T) {
 		{"the newest error", journalOf("7 smppbridged: old", "1 "+exited, "8 "+info, "8 smppbridged: new", "1 "+exited), "new"},
 		{"systemd logs first", journalOf("1 "+exited, "8 smppbridged: late"), "late"},
 		{"several lines", journalOf("8 smppbridged: a", "8 b", "8 "+DoctorHint), "a\nb"},
+		{"SyslogLevelPrefix=no", journalOf("8 <3>smppbridged: a", "8 <3>b", "8 <3>"+DoctorHint, "1 "+exited), "a\nb"},
 		{"the next process runs", journalOf("8 smppbridged: a", "1 "+exited, "9 "+info), "a"},
 		{"a panic", journalOf("8 panic: bad page", "8 goroutine 1 [running]:"), "panic: bad page"},
 		{"before the program", journalOf("8 "+busy, "8 smppbridged.service: Failed at step STATE_DIRECTORY", "1 "+exited), busy},
