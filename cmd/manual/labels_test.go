@@ -86,7 +86,9 @@ func chineseLabels(t *testing.T) map[string][]string {
 	for _, key := range wordKeys(t) {
 		english := strings.TrimSuffix(languages["en"].Text(key), "…")
 		chinese := strings.TrimSuffix(languages["zh"].Text(key), "…")
-		labels[english] = append(labels[english], chinese)
+		if !slices.Contains(labels[english], chinese) {
+			labels[english] = append(labels[english], chinese)
+		}
 	}
 	return labels
 }
