@@ -119,7 +119,8 @@ func TestNextPersonAfterALogout(t *testing.T) {
 			return func(b *ssoBrowser) {
 				b.logOut()
 				idp.refuseNext(code, "")
-				b.click(403)
+				// If the provider gives this code for prompt=login itself, no further click succeeds.
+				b.click(403).Shows("private window")
 			}
 		}
 		for name, leave := range map[string]func(*ssoBrowser){
