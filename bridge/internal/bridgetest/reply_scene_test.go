@@ -9,25 +9,8 @@ import (
 
 // This file generates the scenes of TestLawsOfReplies. It knows nothing about how replies are assigned.
 
-// A replyScene is what happens between three accounts, an operator and one person. The first step is
-// "policy". Any other step, and any option, can be left out.
-type replyScene []sceneStep
-
-// A sceneStep is a verb and its options, such as "send b advert parts".
-type sceneStep []string
-
-func (s sceneStep) has(option string) bool { return slices.Contains(s, option) }
-
-// oneOf returns the choice that the step has. The first choice is the default.
-func (s sceneStep) oneOf(choices ...string) string {
-	return choices[max(0, slices.IndexFunc(choices, s.has))]
-}
-
-// back returns how many of the latest SMS or replies the step skips.
-func (s sceneStep) back() int {
-	choices := []string{"to-last", "to-2nd", "to-3rd"}
-	return slices.Index(choices, s.oneOf(choices...))
-}
+// A replyScene is what happens between three accounts, an operator and one person. The first step is "policy".
+type replyScene = lawScene
 
 var (
 	sceneAccounts = []string{"a", "b", "c"}
@@ -40,21 +23,6 @@ var (
 		"doubtful": "新书%d上架，BK退订", // an advertisement without a template
 	}
 )
-
-// A stepPattern has a list of choices for each word of a step. The choice "-" leaves the word out, and
-// a repeated choice is more likely.
-type stepPattern []string
-
-func (p stepPattern) draw(rnd *rand.Rand) (step sceneStep) {
-	for _, list := range p {
-		choices := strings.Fields(list)
-		word := choices[rnd.IntN(len(choices))]
-		if word != "-" {
-			step = append(step, word)
-		}
-	}
-	return step
-}
 
 var (
 	policyPattern = stepPattern{
