@@ -72,7 +72,7 @@ func (c *backlogCount) add(it *store.DueItem) {
 	if isLost || !c.mayBeSent(it) {
 		return
 	}
-	if c.switches[m.Account] && !isUnderWay(it) {
+	if c.switches[m.Account] {
 		c.switched[m.Account]++
 	}
 	if c.outdates == nil {
@@ -132,7 +132,7 @@ func (c *backlogCount) warnings() (warnings []error) {
 		case n > 0 && a.DryRun:
 			warnings = append(warnings, textfile.Errorf("account %s: %d waiting messages are not sent if they become due during dry_run, but get DELIVRD", a.SystemID, n))
 		case n > 0:
-			warnings = append(warnings, textfile.Errorf("account %s: without dry_run, %d waiting messages will really be sent; cancel them first if they are tests", a.SystemID, n))
+			warnings = append(warnings, textfile.Errorf("account %s: without dry_run, %d waiting messages will really be sent; cancel them if they are tests", a.SystemID, n))
 		}
 	}
 	return warnings
@@ -142,7 +142,7 @@ func (c *backlogCount) warnings() (warnings []error) {
 // before the commit, which can release the messages. A failed count does not prevent the change.
 func unattendedWarnings(ctx context.Context, st *store.Store, old, next []byte) []error {
 	before, after := policytext.Parse(old), policytext.Parse(next)
-	if policy.OutdatesValues(before, after) == nil {
+	if policy.OutdatesValues(before, after) == nil && len(switchesDryRun(before, after)) == 0 {
 		return nil
 	}
 	if deadline, hasDeadline := ctx.Deadline(); hasDeadline { // The commit needs time too.
