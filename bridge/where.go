@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"time"
 
-	"smppbridge/bridge/internal/latecancel"
 	"smppbridge/bridge/provider"
 	"smppbridge/store"
 )
@@ -123,7 +122,7 @@ func (b *Bridge) where(ctx context.Context, found storedMessage) Where {
 		w.SecondOf = m.Shape.Spell(st.Partner)
 	}
 	w.Code = m.Code
-	w.RetryCancelled = latecancel.ForbidsRetry(b.policy.Load(), &m, &st)
+	w.RetryCancelled = st.NoSecond && b.policy.Load().LateCancelPreventsRetry(m)
 	w.Class, w.Template, w.Tries = m.Class, m.TemplateCode, int(st.Tries)
 	if st.Attempt != 0 {
 		if a, err := b.state.Store.Attempt(st.Attempt); err == nil {

@@ -116,13 +116,14 @@ func MayBeSent(doc *configs.Policy) func(*store.DueItem) bool {
 		}
 		p := compiled()
 		switch {
-		case p == nil, p.ForbidsRetry(&it.Message, &it.Status):
+		case p == nil, it.Status.NoSecond && p.LateCancelPreventsRetry(it.Message):
 			return false
 		case !isUncertain, p.ClassOf(it.Message).OnUncertain == "resend":
 			return true
 		}
 		isSecondDue := !it.Status.NoSecond && it.Status.Partner == 0
-		return isSecondDue && p.HasSecondWay(it.Message)
+		hasSecondWay := !p.LateCancelPreventsRetry(it.Message)
+		return isSecondDue && hasSecondWay
 	}
 }
 
