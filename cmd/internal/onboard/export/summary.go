@@ -21,6 +21,9 @@ const (
 	SkipTotal    = "rows of totals"
 	SkipWide     = "rows with too many cells"
 	SkipSheet    = "other sheets (choose one with --sheet)"
+
+	SkipMissingSheet = "sheets whose content is missing from the file"
+	SkipHole         = "damaged places that hold only zeros"
 )
 
 // A Summary says how a file was read. It contains no message text.

@@ -34,6 +34,9 @@ func (r *Reader) readWorkbook() error {
 		return err
 	}
 	r.Summary.Sheet = sheet.Name
+	for range book.MissingSheets {
+		r.Skip(SkipMissingSheet)
+	}
 	next, stop := r.sheetRows(sheet)
 	defer stop()
 	sample := readSample(next)
@@ -100,6 +103,9 @@ func (r *Reader) chooseSheet(book *xlsx.Workbook) (*xlsx.Sheet, error) {
 		if t.score > best {
 			chosen, best = sheet, t.score
 		}
+	}
+	if best == 0 {
+		return chosen, book.CheckComplete()
 	}
 	return chosen, nil
 }

@@ -28,7 +28,8 @@ type List struct {
 	Columns []int  // columns that were read, counted from 1
 	Skipped []int  // non-empty lines without a phone number, such as headers
 
-	HiddenSheets []string // hidden sheets that were not read
+	HiddenSheets  []string // hidden sheets that were not read
+	MissingSheets []string // sheets whose content the file lacks
 }
 
 // A Number is a phone number and its place in the file.

@@ -8,5 +8,6 @@
 //	kannel.go    access logs of bearerbox and smsbox
 //	jasmin.go    Jasmin's messages.log
 //	capture.go   packets and SMPP PDUs
+//	pcapng.go    finds the intact blocks of a pcapng file
 //	tcp.go       TCP reassembly
 package source
