@@ -84,6 +84,9 @@ func describeList(out io.Writer, words *wording.Language, list *numberlist.List)
 	if len(list.HiddenSheets) > 0 {
 		fmt.Fprintln(out, words.Sprintf("hidden sheets, not read: %q; import each with --sheet if it has opt-outs", list.HiddenSheets))
 	}
+	if len(list.MissingSheets) > 0 {
+		fmt.Fprintln(out, words.Sprintf("sheets whose content is missing from the file: %q", list.MissingSheets))
+	}
 	var abroad []int
 	for i, n := range list.Numbers {
 		phone := provider.BareNumber(n.Phone)
