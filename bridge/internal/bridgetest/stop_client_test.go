@@ -37,6 +37,7 @@ type stopSMS struct {
 	cancelledByID bool
 
 	calls      int
+	route      string // of the latest call
 	inCall     bool
 	callFailed bool     // the latest call asks for a retry
 	inDoubt    bool     // the bridge may not know the result of the latest call
@@ -229,6 +230,8 @@ func (s *stopStage) cancelByAddress(account, phone string) {
 		m.cancelAsked = true
 		switch {
 		case !ok:
+		case s.suspendsSecondSMS(m):
+			m.noteCancel(limitSecondSMS)
 		case m.inCall || m.inDoubt:
 			m.noteCancel(limitByAddress)
 		default:

@@ -60,6 +60,7 @@ func (s *stopStage) beginCall(c *provider.Call) (answer provider.Answer, members
 	for i, m := range members {
 		s.judgeCall(m, stopCallOf(c, i))
 		m.calls++
+		m.route = c.Route
 		m.inCall = true
 		m.callFailed = answer.Kind == store.OutcomeRetry
 		m.inDoubt = answer.Kind == store.OutcomeUncertain || isRejectedBatch
