@@ -56,6 +56,9 @@ func (s *stopStage) beginCall(c *provider.Call) (answer provider.Answer, members
 		s.resumes = append(s.resumes, func() { s.resume(c, members[0]) })
 	}
 	answer, sends := answerTo(c, fault)
+	if answer.Outage || answer.Kind == store.OutcomeUncertain {
+		s.mayBeOpen[c.Route] = true
+	}
 	isRejectedBatch := answer.Kind == store.OutcomeRejected && len(members) > 1
 	for i, m := range members {
 		s.judgeCall(m, stopCallOf(c, i))
