@@ -89,11 +89,15 @@ func (r *Reader) chooseSheet(book *xlsx.Workbook) (*xlsx.Sheet, error) {
 	if r.opts.Sheet != "" {
 		return book.Sheet(r.opts.Sheet)
 	}
-	chosen, best := book.Sheets[0], 0
+	chosen, best, hasRows := book.Sheets[0], 0, false
 	for _, sheet := range book.Sheets {
 		next, stop := r.sheetRows(sheet)
-		t, err := findTable(readSample(next), r.opts.Column)
+		sample := readSample(next)
 		stop()
+		if !hasRows && len(sample) > 0 {
+			chosen, hasRows = sheet, true
+		}
+		t, err := findTable(sample, r.opts.Column)
 		if err != nil || t.score == 0 {
 			continue
 		}
@@ -104,7 +108,7 @@ func (r *Reader) chooseSheet(book *xlsx.Workbook) (*xlsx.Sheet, error) {
 			chosen, best = sheet, t.score
 		}
 	}
-	if best == 0 {
+	if !hasRows {
 		return chosen, book.CheckComplete()
 	}
 	return chosen, nil

@@ -2,15 +2,19 @@ package source
 
 import (
 	"bufio"
+	"bytes"
 	"encoding/binary"
 )
 
 // A block of a pcapng file has its type, its length, a body, and its length again.
 const (
-	minBlock = 12
+	minBlock       = 12
+	minPacketBlock = 32
+	maxPadding     = 4096 // zeros that a power failure can leave after a cut block
 
 	sectionBlock        = 0x0a0d0d0a // Its body begins with byteOrderMagic.
-	enhancedPacketBlock = 6          // The usual types are 1 to 6.
+	interfaceBlock      = 1
+	enhancedPacketBlock = 6 // The usual types are 1 to 6.
 	byteOrderMagic      = 0x1a2b3c4d
 )
 
@@ -24,7 +28,7 @@ type blockReader struct {
 }
 
 func newBlockReader(file *reader) *blockReader {
-	return &blockReader{file: file, in: bufio.NewReaderSize(file.In, maxPacket), order: binary.LittleEndian}
+	return &blockReader{file: file, in: bufio.NewReaderSize(file.In, maxPacket+maxPadding), order: binary.LittleEndian}
 }
 
 func (b *blockReader) Read(p []byte) (int, error) {
@@ -40,35 +44,45 @@ func (b *blockReader) Read(p []byte) (int, error) {
 
 // findBlock advances to the next intact block.
 func (b *blockReader) findBlock() error {
-	for skipped := 0; ; skipped++ {
-		b.unread = b.intactLength(skipped > 0)
-		if b.unread > 0 {
+	b.unread = b.intactLength(false)
+	cut := b.unread == 0 && b.isCut()
+	skipped := 0
+	for b.unread == 0 {
+		_, err := b.in.Discard(1)
+		switch {
+		case err != nil && cut:
+			b.file.Skip(skipMalformed)
+			return err
+		case err != nil:
 			b.countDamage(skipped)
-			return nil
-		}
-		if _, err := b.in.Discard(1); err != nil {
-			b.countEnd(skipped)
 			return err
 		}
+		skipped++
+		b.unread = b.intactLength(true)
+	}
+	b.countDamage(skipped)
+	return nil
+}
+
+func (b *blockReader) countDamage(size int) {
+	if size > 0 {
+		b.file.Summary.Skipped[skipDamaged] += size
 	}
 }
 
-// countEnd reports the bytes after the last intact block. A few are normal, because a capture can be
-// interrupted or still running.
-func (b *blockReader) countEnd(bytes int) {
-	followsDamage := b.file.Summary.Skipped[skipDamaged] > 0
-	switch {
-	case bytes > maxPDU, followsDamage:
-		b.countDamage(bytes)
-	case bytes > 0:
-		b.file.Skip(skipMalformed)
+// isCut reports whether the rest of the file is the start of one block. That is normal, because a
+// capture can be interrupted or still running.
+func (b *blockReader) isCut() bool {
+	head, err := b.in.Peek(minBlock)
+	if err != nil {
+		return len(head) > 0
 	}
-}
-
-func (b *blockReader) countDamage(bytes int) {
-	if bytes > 0 {
-		b.file.Summary.Skipped[skipDamaged] += bytes
+	kind, length := b.order.Uint32(head), b.order.Uint32(head[4:])
+	if kind == 0 || kind > enhancedPacketBlock || length > maxPacket {
+		return false
 	}
+	rest, err := b.in.Peek(int(length) + maxPadding)
+	return err != nil && len(bytes.TrimRight(rest, "\x00")) < int(length)
 }
 
 // intactLength returns the length of the block at the current position, or 0 if there is none.
@@ -79,7 +93,8 @@ func (b *blockReader) intactLength(searching bool) int {
 		return 0
 	}
 	order := b.order
-	switch kind := order.Uint32(head); {
+	kind := order.Uint32(head)
+	switch {
 	case kind == sectionBlock && binary.BigEndian.Uint32(head[8:]) == byteOrderMagic:
 		order = binary.BigEndian
 	case kind == sectionBlock:
@@ -92,7 +107,16 @@ func (b *blockReader) intactLength(searching bool) int {
 		return 0
 	}
 	block, err := b.in.Peek(int(length))
-	if err != nil || order.Uint32(block[length-4:]) != length {
+	if err != nil {
+		return 0
+	}
+	// No packet can be read without these blocks, and pcapgo ignores their second length.
+	essential := !searching && (kind == sectionBlock || kind == interfaceBlock)
+	if !essential && order.Uint32(block[length-4:]) != length {
+		return 0
+	}
+	const capturedLengthAt = 20
+	if kind == enhancedPacketBlock && (length < minPacketBlock || order.Uint32(block[capturedLengthAt:]) > length-minPacketBlock) {
 		return 0
 	}
 	b.order = order
