@@ -30,7 +30,7 @@ type stopSMS struct {
 	submittedDry         bool // its account had dry_run at the submit
 
 	met         map[string]bool // the stops that were on at some time since the submit
-	metRestart  bool
+	metRestart  bool            // while a call with it may have begun
 	cancelAsked bool
 	// cancelled is the law or limit that applies to a further call, or "" if no cancel is confirmed.
 	cancelled     string
