@@ -138,6 +138,7 @@ func (l *List) read(a *account) (more bool, err error) {
 		m.discarded = m.unmatched && IsDiscarded(l.node.Store, m.number)
 		if original := a.byNumber[it.Message.Resends]; original != nil {
 			original.copy, m.submittedAt = m, original.submittedAt
+			m.ofKept = original.unmatched || original.ofKept
 		}
 		a.byPhone[m.phone], a.byNumber[m.number] = append(a.byPhone[m.phone], m), m
 	}

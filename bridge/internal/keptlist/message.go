@@ -23,6 +23,7 @@ type message struct {
 	number store.Number
 	phone  string
 	isCopy bool
+	ofKept bool     // it is a copy of a kept text, or of such a copy
 	copy   *message // the store accepts only one
 
 	submittedAt, sendAt int64 // A copy has the submit of its original.
@@ -166,7 +167,7 @@ func (m *message) repeats(t *message, now time.Time) bool {
 	switch {
 	case (t.ownSign || m.ownSign) && t.sign != m.sign: // A new sign_name alone makes no other SMS.
 		return false
-	case m.isCopy && m.sendAt != 0, m.isKept && m.sendAt > now.UnixMilli():
+	case m.ofKept && m.sendAt != 0, m.isKept && m.sendAt > now.UnixMilli():
 		return sameSchedule
 	case t.sendAt > now.UnixMilli():
 		// A failed message would be the Last of each reminder, and they would share its one copy.
