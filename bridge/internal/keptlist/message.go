@@ -15,8 +15,8 @@ import (
 	"smppbridge/store/errcode"
 )
 
-// timeSlack is how much two times may differ, in ms, if they come from the same relative time of a client.
-const timeSlack = 30_000
+// TimeSlack is how much two times may differ, in ms, if they come from the same relative time of a client.
+const TimeSlack = 30_000
 
 // A message is a kept text, or a later message to its phone. Its times are in Unix ms.
 type message struct {
@@ -129,7 +129,7 @@ func (l *List) clientExpiry(rules *policy.Account, m *store.Message) int64 {
 		return m.Expires
 	}
 	_, first, _ := l.node.Store.Lookup(slices.Min(m.Parts)) // The parts are purged with their text.
-	if byAccount := max(m.SendAt, first.AcceptedAt) + rules.Validity.Std().Milliseconds(); m.Expires > byAccount-timeSlack {
+	if byAccount := max(m.SendAt, first.AcceptedAt) + rules.Validity.Std().Milliseconds(); m.Expires > byAccount-TimeSlack {
 		return 0
 	}
 	return m.Expires
@@ -161,7 +161,7 @@ func equalSMS(messages []*message) (lists [][]*message) {
 // repeats reports whether m, a later and equal SMS, stands for the kept text t. While a schedule is
 // ahead, a message for another time is another reminder.
 func (m *message) repeats(t *message, now time.Time) bool {
-	near := func(a, b int64) bool { return max(a-b, b-a) <= timeSlack }
+	near := func(a, b int64) bool { return max(a-b, b-a) <= TimeSlack }
 	// A relative schedule moves with its submit.
 	sameSchedule := m.sendAt != 0 && (near(m.sendAt, t.sendAt) || near(m.sendAt-m.submittedAt, t.sendAt-t.submittedAt))
 	switch {
