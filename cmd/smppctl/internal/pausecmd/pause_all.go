@@ -85,6 +85,6 @@ func resumeAll(cmd *cobra.Command, node adminapi.Client) error {
 func isKnownUnpaused(ctx context.Context, node adminapi.Client) bool {
 	ctx, cancel := context.WithTimeout(ctx, cli.DetailsTimeout)
 	defer cancel()
-	pauses, err := adminapi.ListBrakes.Call(ctx, node, adminapi.Empty{}, nil)
+	pauses, err := adminapi.ListPauses.Call(ctx, node, adminapi.Empty{}, nil)
 	return err == nil && !pauses.Paused && !slices.ContainsFunc(pauses.Brakes, adminapi.IsPauseOfAll)
 }

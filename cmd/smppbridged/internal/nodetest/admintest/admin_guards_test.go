@@ -170,7 +170,7 @@ func TestAccountsNamedLikePathsCanBeShownAndResumed(t *testing.T) {
 				fmt.Sprintf(`POST /v1/brakes {"kind":"account","name":%q}`, name),
 				"GET " + adminapi.GetAccount.Path(nil, name),
 				"GET /accounts/" + adminapi.Segment(name),
-				"DELETE " + adminapi.ReleaseBrake.Path(nil, "account", name),
+				"DELETE " + adminapi.ReleasePause.Path(nil, "account", name),
 			} {
 				if resp, body := s.send("none", request); resp.StatusCode != http.StatusOK {
 					t.Errorf("%s: response = %d %.100s, want 200", request, resp.StatusCode, body)
