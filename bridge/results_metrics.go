@@ -8,7 +8,6 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promauto"
 
-	"smppbridge/bridge/internal/series"
 	"smppbridge/bridge/internal/streak"
 	"smppbridge/bridge/policy"
 	"smppbridge/store"
@@ -62,7 +61,7 @@ func newResultMetrics(current *policy.Current, streaks *streak.Counts, reg prome
 }
 
 func (m *resultMetrics) usePolicy(p *policy.Policy) {
-	if !series.StartForAllAccounts(p.Doc) {
+	if !p.StartsAllSeries() {
 		return
 	}
 	for account := range p.Accounts {

@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"smppbridge/bridge/dispatch"
-	"smppbridge/bridge/internal/pauseall"
 	"smppbridge/bridge/outcome"
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/provider"
@@ -116,7 +115,7 @@ func (x *waitExplainer) addDetails(list []Wait, m *store.Message) {
 		}
 		if kind, paused := strings.CutSuffix(w.Reason, "_paused"); paused && pauses != nil {
 			if w.Reason == "sending_paused" {
-				kind = pauseall.Kind
+				kind = policy.PauseAll
 			}
 			name := map[string]string{
 				policy.PauseAccount: m.Account, policy.PauseTemplate: pauses.PausedCode(t), policy.PauseRoute: w.Route,

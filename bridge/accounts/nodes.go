@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"smppbridge/bridge/internal/layer"
+	"smppbridge/bridge/policy"
 	"smppbridge/cluster/gather"
 	"smppbridge/configs"
 	"smppbridge/smpp"
@@ -29,7 +29,7 @@ func (r *Reporter) localBinds(_ context.Context, account string) (binds []Bind, 
 			Address: s.RemoteAddr().String(), Type: s.BindType().String(), SystemType: s.Client.SystemType(),
 			Version: fmt.Sprintf("%x.%x", s.InterfaceVersion()>>4, s.InterfaceVersion()&0xf),
 		}
-		if conn := layer.Of(s.Session); conn != nil {
+		if conn := policy.LayerOf(s.Session); conn != nil {
 			b.Protocol, b.Version = configs.ProtocolCMPP, conn.CMPPVersion()
 		}
 		_, b.TLS = s.TLS()

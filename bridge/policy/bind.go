@@ -9,7 +9,6 @@ import (
 	"slices"
 	"strings"
 
-	"smppbridge/bridge/internal/layer"
 	"smppbridge/configs"
 	"smppbridge/smpp"
 )
@@ -178,7 +177,7 @@ type Peer struct {
 
 // NewPeer returns the Peer of a session.
 func NewPeer(s *smpp.Session) *Peer {
-	p := &Peer{Addr: addrOf(s.RemoteAddr()), bind: s.BindType(), cmpp: layer.Of(s) != nil}
+	p := &Peer{Addr: addrOf(s.RemoteAddr()), bind: s.BindType(), cmpp: LayerOf(s) != nil}
 	if state, ok := s.TLS(); ok {
 		p.tls = &state
 	}
@@ -226,4 +225,28 @@ func NetworkName(n netip.Prefix) string {
 		return n.Addr().String()
 	}
 	return n.String()
+}
+
+// A CMPPLayer is a connection that translates CMPP to SMPP. The listener adds it, so no SMPP client
+// can pass for one. The daemon's package cmpplayer implements it.
+type CMPPLayer interface {
+	// CMPPVersion returns "2.0" or "3.0".
+	CMPPVersion() string
+	// Authenticate reports whether the client's login proves the secret. If so, the response to
+	// the login proves the same secret. Call it only during the bind.
+	Authenticate(secret string) bool
+	// Acknowledged reports whether the client's machine has acknowledged all output by TCP.
+	Acknowledged() bool
+	// OnIgnored sets the function that counts the input that the layer ignores. Call it only
+	// during the bind.
+	OnIgnored(count func(reason, detail string))
+	// Refusal returns a *smpp.StatusError if the unanswered submit_multi with this
+	// sequence_number stands for a submit that must be refused. Otherwise it returns nil.
+	Refusal(seq uint32) error
+}
+
+// LayerOf returns the layer of s, or nil for an SMPP session.
+func LayerOf(s *smpp.Session) CMPPLayer {
+	c, _ := s.Conn().(CMPPLayer)
+	return c
 }

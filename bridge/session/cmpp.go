@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"smppbridge/bridge/accountkey"
-	"smppbridge/bridge/internal/layer"
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/refusal"
 	"smppbridge/smpp"
@@ -24,7 +23,7 @@ const (
 var errNoSecret = errors.New("the account has no CMPP secret yet")
 
 // checkCMPP is like checkAccount, but checks the login's authenticator instead of a password.
-func (r *Registry) checkCMPP(ctx context.Context, peer *policy.Peer, acct *policy.Account, conn layer.CMPP, strict bool) error {
+func (r *Registry) checkCMPP(ctx context.Context, peer *policy.Peer, acct *policy.Account, conn policy.CMPPLayer, strict bool) error {
 	proves := func() bool { return r.hasSecret(acct, conn) }
 	err := r.checkAccount(ctx, peer, acct, attempt{proves: proves, unlocks: true}, strict)
 	if errors.Is(err, policy.RefusedPassword) && len(accountkey.CMPPSecrets(r.node.Store, acct.SystemID, r.node.Now())) == 0 {
@@ -34,14 +33,14 @@ func (r *Registry) checkCMPP(ctx context.Context, peer *policy.Peer, acct *polic
 }
 
 // hasSecret reports whether a login was made with one of the account's secrets.
-func (r *Registry) hasSecret(acct *policy.Account, conn layer.CMPP) bool {
+func (r *Registry) hasSecret(acct *policy.Account, conn policy.CMPPLayer) bool {
 	secrets := accountkey.CMPPSecrets(r.node.Store, acct.SystemID, r.node.Now())
 	return slices.ContainsFunc(secrets, func(secret accountkey.Key) bool { return conn.Authenticate(string(secret)) })
 }
 
 // startCMPP makes the layer count ignored input among the account's problems, and returns the
 // options of the session.
-func (r *Registry) startCMPP(acct *policy.Account, s *smpp.Session, conn layer.CMPP) smpp.Options {
+func (r *Registry) startCMPP(acct *policy.Account, s *smpp.Session, conn policy.CMPPLayer) smpp.Options {
 	account := acct.SystemID
 	conn.OnIgnored(func(reason, detail string) {
 		r.Tally.Add(refusal.Event{Account: account, Operation: refusal.OpIgnored, Reason: reason, Detail: detail, At: r.node.Now(), From: s.RemoteAddr()})
@@ -55,6 +54,6 @@ func (r *Registry) startCMPP(acct *policy.Account, s *smpp.Session, conn layer.C
 
 // hasOtherCMPPVersion reports whether s uses another version than the account's cmpp_version.
 func hasOtherCMPPVersion(acct *policy.Account, s *smpp.Session) bool {
-	conn := layer.Of(s)
+	conn := policy.LayerOf(s)
 	return conn != nil && acct.CMPPVersion != 0 && conn.CMPPVersion() != fmt.Sprintf("%d.0", acct.CMPPVersion)
 }

@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"smppbridge/bridge/internal/layer"
+	"smppbridge/bridge/policy"
 	"smppbridge/bridge/state"
 	"smppbridge/smpp"
 )
@@ -240,7 +240,7 @@ func alive(ctx context.Context, s *smpp.Session) bool {
 	// can have a shorter response_timeout.
 	<-ctx.Done()
 	// Huawei's SMProxy never answers, and sends its own ACTIVE_TEST too seldom for this wait.
-	if cmpp := layer.Of(s); cmpp != nil && cmpp.Acknowledged() {
+	if cmpp := policy.LayerOf(s); cmpp != nil && cmpp.Acknowledged() {
 		return true
 	}
 	return s.Silent()-before < probeTimeout/2

@@ -12,8 +12,6 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
-
-	"smppbridge/bridge/internal/roots"
 )
 
 func serve(t *testing.T, h http.HandlerFunc) *httptest.Server {
@@ -118,8 +116,8 @@ func TestRootsOfProvidersAreTheDefault(t *testing.T) {
 		conf *tls.Config
 		want *x509.CertPool
 	}{
-		"no configuration": {nil, roots.ForProviders()},
-		"no roots":         {&tls.Config{MinVersion: tls.VersionTLS13}, roots.ForProviders()},
+		"no configuration": {nil, providerRoots()},
+		"no roots":         {&tls.Config{MinVersion: tls.VersionTLS13}, providerRoots()},
 		"own roots":        {&tls.Config{RootCAs: own}, own},
 	} {
 		got := New(Config{TLS: tt.conf, Timeout: time.Minute}).transport.TLSClientConfig

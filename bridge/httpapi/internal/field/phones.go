@@ -5,8 +5,7 @@ import (
 	"regexp"
 	"strings"
 
-	"smppbridge/bridge/internal/nanp"
-	"smppbridge/bridge/internal/pasted"
+	"smppbridge/bridge/policy"
 	"smppbridge/bridge/provider"
 	"smppbridge/configs/textfile"
 )
@@ -18,7 +17,7 @@ import (
 const rawPlus = '\v'
 
 // bracketedCode matches a country code such as "(+1)" with an unescaped "+", which is no blank there.
-var bracketedCode = regexp.MustCompile(`[(（]\v(` + pasted.CountryCode + `)[)）]`)
+var bracketedCode = regexp.MustCompile(`[(（]\v(` + policy.CountryCodePattern + `)[)）]`)
 
 // MaxPhones limits how many numbers of a list are read. A list that is too long to send counts as a
 // refusal for each of them. The largest body holds fewer mainland numbers.
@@ -46,7 +45,7 @@ func (v Value) RestorePlus(limit int, decode func(string) string) string {
 	if v.Format != URLEncoded {
 		return v.Text
 	}
-	clean := func(phone string) string { return pasted.Clean(trimLeadingBlanks(decode(phone))) }
+	clean := func(phone string) string { return policy.CleanAddress(trimLeadingBlanks(decode(phone))) }
 	phones := strings.SplitN(v.urlencoded, ",", limit+1)
 	for i, raw := range phones {
 		phone, _ := unescape(raw, ' ')
@@ -125,7 +124,7 @@ func splitWithGaps(list, separators string) iter.Seq2[string, string] {
 			}
 			var gap string
 			gap, rest, _ = strings.Cut(rest, phone)
-			if !yield(gap, pasted.Clean(strings.ReplaceAll(phone, string(rawPlus), " "))) {
+			if !yield(gap, policy.CleanAddress(strings.ReplaceAll(phone, string(rawPlus), " "))) {
 				return
 			}
 		}
@@ -180,7 +179,7 @@ func newPlusRule(urlencoded string, numbers iter.Seq2[string, string]) *plusRule
 
 // isOnlyAmerican reports whether a number has North America's country code, and cannot be on the mainland.
 func isOnlyAmerican(digits string) bool {
-	return len(digits) == 11 && strings.HasPrefix(digits, "12") && nanp.Fits(digits)
+	return len(digits) == 11 && strings.HasPrefix(digits, "12") && policy.FitsNANP(digits)
 }
 
 // needsPlus reports whether a number has lost its "+".
@@ -202,7 +201,7 @@ func (p *plusRule) needsPlus(gap, phone string) bool {
 	switch {
 	case !provider.IsMainlandMobile(digits):
 		return len(digits) > minInternational
-	case !nanp.Fits(digits):
+	case !policy.FitsNANP(digits):
 		return false
 	case isFirst:
 		return !p.startsWithBlank

@@ -3,7 +3,7 @@
 // The layer wraps a connection. It turns each CMPP PDU that is read into one SMPP PDU (read.go),
 // and each SMPP PDU that is written into one CMPP PDU (write.go). Windows, timers, limits and
 // receipts therefore exist only once. The exception is the reports for the refused numbers of a
-// group (rejected.go). The bridge reaches the layer through the interface in bridge/internal/layer.
+// group (rejected.go). The bridge reaches the layer through the interface in bridge/policy.
 package cmpplayer
 
 import (

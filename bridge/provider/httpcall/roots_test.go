@@ -1,4 +1,4 @@
-package roots
+package httpcall
 
 import (
 	"crypto/x509"
@@ -32,8 +32,8 @@ func TestAddedRootsAreBuiltIn(t *testing.T) {
 	}
 }
 
-func TestForProviders(t *testing.T) {
-	// Go loads the system's roots only once. This gives it an old store, whatever the machine has.
+func TestProviderRoots(t *testing.T) {
+	// Go loads the system's roots only once. If this test is the first to need them, it gets an old store.
 	store := filepath.Join(t.TempDir(), "ca-certificates.crt")
 	for root := range bundle.Roots() {
 		if err := os.WriteFile(store, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: root.Certificate}), 0o600); err != nil {
@@ -61,7 +61,7 @@ func TestForProviders(t *testing.T) {
 	} {
 		t.Setenv("SSL_CERT_FILE", tt.file)
 		t.Setenv("SSL_CERT_DIR", tt.dir)
-		if !ForProviders().Equal(tt.want) {
+		if !providerRoots().Equal(tt.want) {
 			t.Errorf("SSL_CERT_FILE=%q SSL_CERT_DIR=%q: wrong roots; want additions: %t", tt.file, tt.dir, tt.want != nil)
 		}
 	}

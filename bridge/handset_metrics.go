@@ -1,5 +1,4 @@
-// Package handset exports the time from the acceptance of a message to its delivery as a histogram.
-package handset
+package bridge
 
 import (
 	"cmp"
@@ -10,12 +9,12 @@ import (
 	"smppbridge/configs"
 )
 
-// Times is the histogram of one node.
-type Times struct{ seconds *prometheus.HistogramVec }
+// handsetTimes exports the time from the acceptance of a message to its delivery.
+type handsetTimes struct{ seconds *prometheus.HistogramVec }
 
-// NewTimes registers the histogram. The registry may be nil.
-func NewTimes(reg prometheus.Registerer) *Times {
-	return &Times{promauto.With(reg).NewHistogramVec(prometheus.HistogramOpts{
+// newHandsetTimes registers the histogram. The registry may be nil.
+func newHandsetTimes(reg prometheus.Registerer) *handsetTimes {
+	return &handsetTimes{promauto.With(reg).NewHistogramVec(prometheus.HistogramOpts{
 		Name: "smppbridge_bridge_handset_seconds",
 		Help: "Time from acceptance to delivery, for the messages that were delivered while this node was the leader. " +
 			"It includes waits for a schedule or for sending hours. Dry runs do not count.",
@@ -23,8 +22,8 @@ func NewTimes(reg prometheus.Registerer) *Times {
 	}, []string{"class", "route"})}
 }
 
-// UsePolicy starts the policy's series at 0, so that rate() sees the first deliveries of a new leader.
-func (t *Times) UsePolicy(p *configs.Policy) {
+// usePolicy starts the policy's series at 0, so that rate() sees the first deliveries of a new leader.
+func (t *handsetTimes) usePolicy(p *configs.Policy) {
 	classes := map[string]bool{}
 	for i := range p.Templates {
 		classes[p.Templates[i].Class] = true
@@ -36,11 +35,11 @@ func (t *Times) UsePolicy(p *configs.Policy) {
 	}
 }
 
-// ObserveHandset counts one delivery. store.ResultObserver describes the calls.
-func (t *Times) ObserveHandset(class, route string, ms int64) {
+// observe counts one delivery. store.ResultObserver describes the calls.
+func (t *handsetTimes) observe(class, route string, ms int64) {
 	if route == configs.RouteDryRun {
 		return
 	}
-	// An old cluster version does not record the class of a long message.
+	// A long message that an old release has stored has no class.
 	t.seconds.WithLabelValues(cmp.Or(class, "other"), route).Observe(float64(ms) / 1000)
 }

@@ -1,4 +1,4 @@
-package references
+package session
 
 import (
 	"testing"
@@ -9,8 +9,8 @@ import (
 // The test enumerates all sequences of seven messages with five references. A part during a drain
 // is judged like any other.
 func TestReferencesVaryIfTheLastFourDiffer(t *testing.T) {
-	var extend func(tracker Tracker, sent []uint16, drainsFrom int)
-	extend = func(tracker Tracker, sent []uint16, drainsFrom int) {
+	var extend func(tracker ReferenceTracker, sent []uint16, drainsFrom int)
+	extend = func(tracker ReferenceTracker, sent []uint16, drainsFrom int) {
 		if len(sent) == 7 {
 			return
 		}
@@ -35,13 +35,13 @@ func TestReferencesVaryIfTheLastFourDiffer(t *testing.T) {
 		}
 	}
 	for _, drainsFrom := range []int{2, 5, 7} {
-		extend(Tracker{}, nil, drainsFrom)
+		extend(ReferenceTracker{}, nil, drainsFrom)
 	}
 }
 
 func TestHeldPartCountsOnce(t *testing.T) {
 	first := func(ref uint16) smpp.Concat { return smpp.Concat{Ref: ref, Total: 2, Seq: 1} }
-	var tracker Tracker
+	var tracker ReferenceTracker
 	for ref := range uint16(3) {
 		tracker.Submitted(first(ref))
 	}

@@ -1,8 +1,4 @@
-// Package roots decides which root certificates verify providers, their queues and chat robots.
-//
-// Go uses the program's built-in roots only if the system has none at all. An old system has roots,
-// but lacks those that Alibaba Cloud is moving to, which distributions added in 2021.
-package roots
+package httpcall
 
 import (
 	"bytes"
@@ -12,13 +8,15 @@ import (
 	"golang.org/x/crypto/x509roots/fallback/bundle"
 )
 
-// addedRoots are the common names of the built-in roots that complement the system's.
+// addedRoots are the common names of the built-in roots that complement the system's. Go uses
+// built-in roots only if the system has none at all. An old system has roots, but lacks those that
+// Alibaba Cloud is moving to, which distributions added in 2021.
 var addedRoots = [...]string{"GlobalSign Root R46", "GlobalSign Root E46"}
 
-// ForProviders returns the system's roots and addedRoots. If SSL_CERT_DIR is set, the operator has
+// providerRoots returns the system's roots and addedRoots. If SSL_CERT_DIR is set, the operator has
 // chosen the roots, and the result is nil, which selects Go's default in a tls.Config.
 // SSL_CERT_FILE alone does not count, because Go then still reads the system's folders.
-func ForProviders() *x509.CertPool {
+func providerRoots() *x509.CertPool {
 	if os.Getenv("SSL_CERT_DIR") != "" {
 		return nil
 	}
