@@ -5,7 +5,6 @@ import (
 	"net/http"
 
 	"smppbridge/bridge/httpapi"
-	"smppbridge/bridge/internal/earlyrefusal"
 	"smppbridge/bridge/state"
 	"smppbridge/store"
 )
@@ -13,12 +12,10 @@ import (
 // NewHTTPHandler returns the handler of b's HTTP API.
 func NewHTTPHandler(b *Bridge, cfg httpapi.Config) http.Handler {
 	messages := httpMessages{b.operations, b.waits, cfg.Journal, maxUnindexed}
-	api := httpapi.New(cfg, httpapi.Backend{Acceptor: b.acceptor, Policy: b.policy, Messages: messages, Refs: messages, Now: b.state.Now, Tally: &b.sessions.Tally})
-	refusals := &earlyrefusal.Recorder{
-		HasAccount: func(systemID string) bool { return b.policy.Load().Accounts[systemID] != nil },
-		Tally:      &b.sessions.Tally, Log: b.state.Log, Now: b.state.Now,
-	}
-	return refusals.Wrap(api)
+	return httpapi.New(cfg, httpapi.Backend{
+		Acceptor: b.acceptor, Policy: b.policy, Messages: messages, Refs: messages,
+		Now: b.state.Now, Tally: &b.sessions.Tally, Refusals: b.httpRefusals,
+	})
 }
 
 // httpMessages implements httpapi.Messages and httpapi.Refs. It shares its implementation with

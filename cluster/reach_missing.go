@@ -38,7 +38,7 @@ func (r *reachability) lastSeen(ctx context.Context, id string) time.Time {
 			continue
 		}
 		asked := time.Now()
-		answer, _ := r.node.Ask(ctx, witness.node, subjectSeen, []byte(id)) // An older release is no witness.
+		answer, _ := r.node.Ask(ctx, witness.node, subjectSeen, []byte(id)) // A member that does not answer is no witness.
 		f := fields{b: answer}
 		at := asked.Add(-time.Duration(f.number()) * time.Millisecond)
 		if f.end() && at.After(seen) {

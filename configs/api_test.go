@@ -25,7 +25,7 @@ func TestAPISettings(t *testing.T) {
 	} {
 		n := DefaultNode()
 		n.API = c.api
-		got := strings.Join(n.Warnings(), "\n")
+		got := strings.Join(texts(n.WarningErrors()), "\n")
 		if err := n.Validate(); err != nil {
 			got = err.Error()
 		}

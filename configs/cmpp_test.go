@@ -34,7 +34,7 @@ func TestCMPPAccount(t *testing.T) {
 		if (err == nil) != (c.fault == "") || err != nil && !strings.Contains(err.Error(), c.fault) {
 			t.Errorf("%s: error = %v, want %q", entry, err, c.fault)
 		} else if err == nil {
-			if w := strings.Join(p.Warnings(), "\n"); (w == "") != (c.warning == "") || !strings.Contains(w, c.warning) {
+			if w := strings.Join(texts(p.WarningErrors()), "\n"); (w == "") != (c.warning == "") || !strings.Contains(w, c.warning) {
 				t.Errorf("%s: warnings = %q, want %q", entry, w, c.warning)
 			}
 		}

@@ -49,7 +49,7 @@ accounts:
 			t.Fatalf("%s: %v", c.name, err)
 		}
 		var got, want []string
-		for _, w := range p.Warnings() {
+		for _, w := range texts(p.WarningErrors()) {
 			if start, _, found := strings.Cut(w, ", which may send promotions"); found {
 				got = append(got, start)
 			}

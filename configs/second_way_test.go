@@ -8,11 +8,11 @@ func TestSecondWayWarnings(t *testing.T) {
 		Routes:   []Route{{Name: "a", Kind: KindDysmsapi}, {Name: "b", Kind: KindAliyunIntl}},
 		Classes:  map[string]Class{ClassOTP: {PhoneLimits: []PhoneLimit{{Per: "minute", Limit: 1}}}},
 	}
-	if w := p.Warnings(); len(w) != 1 {
+	if w := texts(p.WarningErrors()); len(w) != 1 {
 		t.Errorf("got the warnings %q with one provider, want exactly one warning", w)
 	}
 	p.Routes[1].Kind = KindTencent
-	if w := p.Warnings(); len(w) != 0 {
+	if w := texts(p.WarningErrors()); len(w) != 0 {
 		t.Errorf("got the warnings %q with two providers, want none", w)
 	}
 }

@@ -52,7 +52,7 @@ func TestProxyNetworks(t *testing.T) {
 	if got, want := fmt.Sprint(n.SMPP.Proxy.Networks()), "[192.0.2.7/32 10.0.0.0/8 2001:db8::/32 ::/0]"; got != want {
 		t.Errorf("Networks() = %s, want %s", got, want)
 	}
-	if w := n.Warnings(); len(w) != 1 || !strings.HasPrefix(w[0], "smpp.proxy.from: ::/0") {
+	if w := texts(n.WarningErrors()); len(w) != 1 || !strings.HasPrefix(w[0], "smpp.proxy.from: ::/0") {
 		t.Errorf("warnings: got %q, want one about ::/0", w)
 	}
 }

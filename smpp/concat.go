@@ -92,11 +92,6 @@ func (t TLVs) sar() (Concat, error) {
 	return c, nil
 }
 
-// Segment is like [SubmitSM.SegmentIn] but assumes that data_coding 0 means the GSM alphabet.
-func (m *SubmitSM) Segment() (c Concat, payload string, ok bool, err error) {
-	return m.SegmentIn(AlphabetGSM7)
-}
-
 // SegmentIn returns the encoded text of m, and the position of m in a multipart message. The
 // argument is the alphabet of data_coding 0. The text comes from short_message or
 // message_payload, without the user data header. The result ok is true only if m is one of

@@ -40,7 +40,7 @@ func TestSegment(t *testing.T) {
 		{"sar segment number out of range", SubmitSM{TLVs: sar("\x00\x01", "\x03", "\x04")}, Concat{}, "", false, StatusInvOptParamVal},
 	}
 	for _, tt := range tests {
-		c, payload, ok, err := tt.m.Segment()
+		c, payload, ok, err := tt.m.SegmentIn(AlphabetGSM7)
 		if c != tt.want || payload != tt.payload || ok != tt.ok || StatusOf(err, StatusSysErr) != tt.status {
 			t.Errorf("%s: unexpected result of Segment: %+v, %q, %v, %v", tt.name, c, payload, ok, err)
 		}

@@ -63,7 +63,7 @@ func readAll(t *testing.T, m *SubmitSM) {
 	_, _ = m.Expiry(now)
 	_, _ = m.Schedule(now)
 	_, _ = ParseReceipt(m.ShortMessage, time.UTC)
-	c, payload, ok, err := m.Segment()
+	c, payload, ok, err := m.SegmentIn(AlphabetGSM7)
 	if ok && (c.Total < 2 || c.Seq < 1 || c.Seq > c.Total || err != nil) {
 		t.Fatalf("Segment = %+v, error %v; want a valid part and no error", c, err)
 	}

@@ -37,7 +37,7 @@ func TestTextIsNotTakenForHeaderOrTerminator(t *testing.T) {
 	for _, text := range []string{"é@home", "¥100 paid", "\nYour code is 1234", "@@@@@@", "Фото 1", "तारीख 12", "رمز 1234", "一α周一", "😀"} {
 		m := SubmitSM{DataCoding: ChooseDataCoding(AlphabetGSM7, text)}
 		m.ShortMessage, _ = EncodeText(m.DataCoding, AlphabetGSM7, text)
-		if _, got, part, err := m.Segment(); got != m.ShortMessage || part || err != nil {
+		if _, got, part, err := m.SegmentIn(AlphabetGSM7); got != m.ShortMessage || part || err != nil {
 			t.Errorf("Segment of %q: text = %q, multipart = %t, error = %v; want the unchanged text as a single message", text, got, part, err)
 		}
 	}

@@ -83,7 +83,7 @@ func (d *driver) next() Command {
 	case k < 45:
 		return d.begin()
 	case k < 60:
-		c := &Finish{}
+		c := &Finish{brief: true}
 		for range 1 + d.pick(2) {
 			o := Outcome{Attempt: d.attempt(), Kind: OutcomeKind(1 + d.pick(4)), DueAt: d.soon(), Ending: d.ending(), Err: "e", Code: d.code(), Alone: d.chance(10)}
 			if d.chance(80) {
@@ -103,7 +103,7 @@ func (d *driver) next() Command {
 		n := d.number()
 		return &Close{Items: []CloseItem{{Number: n, Revision: d.revision(n), Ending: d.ending(), Err: "c"}}}
 	case k < 91:
-		return &Delivered{Account: d.account(), Seqs: []uint64{1 + uint64(d.pick(1+int(d.h.machine.meta.nextReceipt)))}}
+		return &Delivered{brief: true, Account: d.account(), Seqs: []uint64{1 + uint64(d.pick(1+int(d.h.machine.meta.nextReceipt)))}}
 	case k < 93:
 		return &Lead{Node: "n1", DueAt: d.soon()}
 	case k < 95:

@@ -116,19 +116,8 @@ func (s *Store) DueAccounts(a Action) []DueAccount {
 	return slices.Clone(s.view.due.of(a))
 }
 
-// NextDueOf returns the next time at which one of the account's messages is due for the given
-// send action. It considers only messages with DueAt > after. If there is no such message, ok
-// is false.
-func (s *Store) NextDueOf(a Action, account string, after int64) (at int64, ok bool, err error) {
-	err = s.read(func(tx *bolt.Tx) error {
-		at, ok = firstDue(bktDue.find(tx).Cursor(), duePrefix(a, account), after)
-		return nil
-	})
-	return at, ok, err
-}
-
-// NextDue is like NextDueOf, but covers all accounts and supports all actions. For a send
-// action, it does one index lookup for each account that has waiting messages.
+// NextDue returns the first time later than after at which a message is due for the action. For a
+// send action, it does one index lookup for each account that has waiting messages.
 func (s *Store) NextDue(a Action, after int64) (at int64, ok bool, err error) {
 	accounts := []DueAccount{{}}
 	if a.Sends() {

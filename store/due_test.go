@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	bolt "go.etcd.io/bbolt"
 )
 
 // DueOf returns only the given account's messages, even if one account name is a prefix of
@@ -187,4 +189,15 @@ func TestUnresolved(t *testing.T) {
 			t.Errorf("Unresolved with limit %d = %d messages, %v; want none", limit, len(page), err)
 		}
 	}
+}
+
+// NextDueOf returns the next time at which one of the account's messages is due for the given
+// send action. It considers only messages with DueAt > after. If there is no such message, ok
+// is false.
+func (s *Store) NextDueOf(a Action, account string, after int64) (at int64, ok bool, err error) {
+	err = s.read(func(tx *bolt.Tx) error {
+		at, ok = firstDue(bktDue.find(tx).Cursor(), duePrefix(a, account), after)
+		return nil
+	})
+	return at, ok, err
 }

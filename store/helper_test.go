@@ -114,7 +114,7 @@ func (h *harness) due(a Action, account string, until int64, limit int) ([]DueIt
 // finish records the outcome of an attempt. It returns false if the store ignored the outcome.
 func (h *harness) finish(o Outcome) bool {
 	h.t.Helper()
-	return h.apply(&Finish{Outcomes: []Outcome{o}}).(*FinishResult).Applied == 1
+	return h.apply(&Finish{brief: true, Outcomes: []Outcome{o}}).(*FinishResult).Applied == 1
 }
 
 func (h *harness) report(r DeliveryReport) ReportCode {

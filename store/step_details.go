@@ -2,10 +2,8 @@ package store
 
 import "slices"
 
-// StepsVersion is the first cluster version that allows the Detailed field of the commands
-// Begin, Finish and Delivered. With Detailed set, a command is encoded with a different Kind
-// and carries additional fields. These fields are for the journal, which records the history of
-// each message.
+// StepsVersion is the first cluster version that allows the detailed kinds of Begin, Finish and
+// Delivered. Their additional fields are for the journal, which records the history of each message.
 const StepsVersion = 4
 
 func (m *Begin) kind() Kind {
@@ -19,17 +17,17 @@ func (m *Begin) kind() Kind {
 }
 
 func (m *Finish) kind() Kind {
-	if m.Detailed {
-		return KindFinishDetailed
+	if m.brief {
+		return KindFinish
 	}
-	return KindFinish
+	return KindFinishDetailed
 }
 
 func (m *Delivered) kind() Kind {
-	if m.Detailed {
-		return KindDeliveredDetailed
+	if m.brief {
+		return KindDelivered
 	}
-	return KindDelivered
+	return KindDeliveredDetailed
 }
 
 func (m *Delivered) walkDetails(c *codec) {
@@ -45,7 +43,7 @@ func (m *Delivered) walkDetails(c *codec) {
 // client's response.
 func (m *Delivered) result(i int) (result ReceiptResult, commandStatus uint32) {
 	switch {
-	case !m.Detailed:
+	case m.brief:
 		return 0, 0
 	case m.Expired:
 		return ReceiptExpired, 0

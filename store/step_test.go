@@ -65,9 +65,9 @@ func (d *driver) nextWithSteps() Command {
 			c.Items[0].Number, c.Items[0].Revision = list[0].Number, list[0].Status.Revision
 		}
 	case *Finish:
-		c.Detailed = d.chance(50)
+		c.brief = !d.chance(50)
 	case *Delivered:
-		c.Detailed = d.chance(50)
+		c.brief = !d.chance(50)
 	}
 	return c
 }

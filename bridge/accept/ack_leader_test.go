@@ -4,12 +4,8 @@ import (
 	"testing"
 	"time"
 
-	"smppbridge/cluster"
 	"smppbridge/store"
 )
-
-// This check is in a test, because the bridge must not import package cluster.
-var _ leaderLocator = (*cluster.Node)(nil)
 
 func TestOneRequestHasTheFirst4096OverdueMessages(t *testing.T) {
 	now := time.Now()

@@ -21,10 +21,8 @@ const maxKeysAnswer = 64 << 10
 
 // newServiceClient returns an HTTP client for credentials and queues. The context of each request
 // limits its time. The client follows no redirects, because they could leak an AccessKey.
-func newServiceClient(proxy *url.URL) *http.Client { return dialServiceClient(proxy, nil) }
-
-// dialServiceClient is like newServiceClient. An optional function makes the connections.
-func dialServiceClient(proxy *url.URL, dial dialFunc) *http.Client {
+// The optional dial makes the connections.
+func newServiceClient(proxy *url.URL, dial dialFunc) *http.Client {
 	return &http.Client{
 		Transport:     httpcall.New(httpcall.Config{Proxy: proxy, Dial: dial, Timeout: time.Hour}),
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },

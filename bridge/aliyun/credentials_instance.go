@@ -58,7 +58,7 @@ func FromInstance(role InstanceRole, log *slog.Logger) (*Temporary, error) {
 	}
 	// The metadata service is local to the host, so never use a proxy.
 	i := &instance{
-		role: role, tokenOnly: isTrue(os.Getenv(envMetadataV1No)), tokenTimeout: metadataTokenTimeout, client: newServiceClient(nil),
+		role: role, tokenOnly: isTrue(os.Getenv(envMetadataV1No)), tokenTimeout: metadataTokenTimeout, client: newServiceClient(nil, nil),
 	}
 	return newTemporary(i, log), nil
 }

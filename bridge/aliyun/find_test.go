@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"reflect"
 	"slices"
 	"strings"
 	"sync"
@@ -83,7 +84,7 @@ func TestFindMeaning(t *testing.T) {
 		if tt.want.Final {
 			tt.want.Code = tt.errCode
 		}
-		if got != tt.want {
+		if !reflect.DeepEqual(got, tt.want) {
 			t.Errorf("SendStatus %d %s: got %+v, want %+v", tt.status, tt.errCode, got, tt.want)
 		}
 	}
@@ -293,8 +294,8 @@ func TestRowsWithoutOutID(t *testing.T) {
 		c := newClient(t, nil, plainRoute(t, serve(t, d.handle).URL))
 		got, err := c.Find(t.Context(), "main", "sb-1-77", testPhone, begun)
 		unnamed := 0
-		if got.WithoutOutID != nil {
-			unnamed = len(*got.WithoutOutID)
+		if got.MayBeListed() {
+			unnamed = lengot.WithoutOutID
 		}
 		if err != nil || unnamed != tt.unnamed {
 			t.Errorf("%s: Find has %d rows without an OutId (%v), want %d", tt.name, unnamed, err, tt.unnamed)
@@ -330,10 +331,10 @@ func TestAgeOfARowWithoutOutID(t *testing.T) {
 		c := newClient(t, nil, plainRoute(t, server.URL))
 		c.now = func() time.Time { return sent.Add(tt.local) }
 		got, err := c.Find(t.Context(), "main", "sb-1-77", testPhone, sent)
-		if err != nil || got.WithoutOutID == nil {
+		if err != nil || !got.MayBeListed() {
 			t.Fatalf("%s: Find = %+v, %v; want the row", tt.name, got, err)
 		}
-		if age := (*got.WithoutOutID)[0].MinAge.Truncate(time.Second); age != tt.want {
+		if age := got.WithoutOutID[0].MinAge.Truncate(time.Second); age != tt.want {
 			t.Errorf("%s: MinAge = %v, want %v", tt.name, age, tt.want)
 		}
 	}

@@ -16,7 +16,7 @@ type Table struct {
 	families     []row // rows that match by prefix, in search order
 	statuses     map[string]uint32
 	perRecipient map[string]bool // error codes that may concern only one recipient of a batch
-	staying      map[string]bool // the policy's codes that match fault.ErrStays
+	staying      map[string]bool // the policy's codes that set Answer.Stays
 
 	// Both rows and families begin with the policy's entries. These two fields count those
 	// entries.

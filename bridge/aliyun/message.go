@@ -17,12 +17,12 @@ const (
 // pushedMessage is an SMS sent by a phone, which Alibaba Cloud calls SmsUp. It arrives in an
 // HTTP callback or from a message queue.
 type pushedMessage struct {
-	Phone      looseString `json:"phone_number"`
-	SendTime   looseString `json:"send_time"`
-	Content    string      `json:"content"`
-	SignName   looseString `json:"sign_name"`
-	DestCode   looseString `json:"dest_code"`
-	SequenceID looseString `json:"sequence_id"` // can be a JSON number or a string
+	Phone      scalar `json:"phone_number"`
+	SendTime   scalar `json:"send_time"`
+	Content    string `json:"content"`
+	SignName   scalar `json:"sign_name"`
+	DestCode   scalar `json:"dest_code"`
+	SequenceID scalar `json:"sequence_id"` // can be a JSON number or a string
 }
 
 // usable reports whether m is a valid incoming message. A phone number alone is not enough,

@@ -5,7 +5,6 @@ import (
 	"strings"
 	"time"
 
-	"smppbridge/bridge/internal/fault"
 	"smppbridge/bridge/provider"
 	"smppbridge/bridge/provider/httpcall"
 	"smppbridge/store"
@@ -99,6 +98,7 @@ func (t *Table) answer(e ended, now time.Time) provider.Answer {
 		Whole:     e.recipients <= 1 || t.appliesToAll(r, e.status),
 		Throttled: r.class == classThrottle || r.code == httpcall.ProxyLimit,
 		Outage:    internal || r.class != classThrottle && outage(r.code, e.status),
+		Internal:  internal,
 	}
 	switch r.class {
 	case classOK:
@@ -116,7 +116,8 @@ func (t *Table) answer(e ended, now time.Time) provider.Answer {
 	case classRetry, classThrottle:
 		a.Kind = store.OutcomeRetry
 	}
-	a.Cause = &callError{action: e.action, code: r.code, status: e.status, detail: e.detail, internal: internal, stays: t.staying[r.code]}
+	a.Cause = &callError{action: e.action, code: r.code, status: e.status, detail: e.detail}
+	a.Stays = t.staying[r.code]
 	return a
 }
 
@@ -187,14 +188,6 @@ type callError struct {
 	detail string
 	said   string // the API's whole code, which Error leaves out; see AnsweredCode
 	denied bool
-
-	internal bool // whether the code is one of the API's internal errors
-	stays    bool
-}
-
-// Is matches fault.ErrInternal and fault.ErrStays.
-func (e *callError) Is(target error) bool {
-	return e.internal && target == fault.ErrInternal || e.stays && target == fault.ErrStays
 }
 
 // Denied reports whether the API itself has refused a query. Package liveness uses it.

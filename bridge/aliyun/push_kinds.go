@@ -52,7 +52,7 @@ func (e *pushedElement) read(in *jsontext.Decoder) error {
 
 // field returns the field with the quoted name, or nil if its value is not needed. Like
 // encoding/json, it ignores the name's case.
-func (e *pushedElement) field(quoted []byte) *looseString {
+func (e *pushedElement) field(quoted []byte) *scalar {
 	var buffer [32]byte
 	name, _ := jsontext.AppendUnquote(buffer[:0], quoted)
 	for i, c := range name {
@@ -165,12 +165,12 @@ func (d *decodedPush) addReport(r *pushedReport, now func() time.Time) {
 
 // An internationalReport is the documented report format for international phone numbers.
 type internationalReport struct {
-	To, Status, MessageID, TaskID, ErrorCode, ReceiveDate looseString
+	To, Status, MessageID, TaskID, ErrorCode, ReceiveDate scalar
 
 	// A GlobeSmsReport spells three of the fields differently.
-	GlobeID   looseString `json:"message_id"`
-	GlobeCode looseString `json:"error_code"`
-	GlobeDate looseString `json:"receive_date"`
+	GlobeID   scalar `json:"message_id"`
+	GlobeCode scalar `json:"error_code"`
+	GlobeDate scalar `json:"receive_date"`
 }
 
 // ParseInternationalReport decodes one report in the international format. If the report has no
@@ -190,7 +190,7 @@ func (r *internationalReport) domestic() *pushedReport {
 	r.MessageID, r.ErrorCode, r.ReceiveDate = cmp.Or(r.MessageID, r.GlobeID), cmp.Or(r.ErrorCode, r.GlobeCode), cmp.Or(r.ReceiveDate, r.GlobeDate)
 	d := &pushedReport{Phone: r.To, BizID: r.MessageID, OutID: r.TaskID, ReportTime: r.ReceiveDate}
 	if at, err := time.Parse("Mon, 2 Jan 2006 15:04:05 -0700", string(r.ReceiveDate)); err == nil {
-		d.ReportTime = looseString(at.Format(time.RFC3339))
+		d.ReportTime = scalar(at.Format(time.RFC3339))
 	}
 	switch r.Status {
 	case "1":

@@ -54,8 +54,9 @@ type Queues struct {
 	changed chan struct{}  // guarded by mu; closed when readers are replaced
 }
 
-// NewQueues returns a Queues value with no queues configured. Both arguments can be nil.
-func NewQueues(log *slog.Logger, reg prometheus.Registerer) (*Queues, error) {
+// NewQueues returns a Queues value with no queues configured. The queues use c's Config.Dial and
+// Config.Corrected. Both arguments can be nil.
+func (c *Client) NewQueues(log *slog.Logger, reg prometheus.Registerer) (*Queues, error) {
 	if log == nil {
 		log = slog.New(slog.DiscardHandler)
 	}
@@ -63,18 +64,7 @@ func NewQueues(log *slog.Logger, reg prometheus.Registerer) (*Queues, error) {
 	if err != nil {
 		return nil, fmt.Errorf("aliyun: metrics of queues: %w", err)
 	}
-	return &Queues{log: log, metrics: m, changed: make(chan struct{})}, nil
-}
-
-// NewQueues is like the function [NewQueues], but the queues use c's Config.Dial and Config.Corrected.
-func (c *Client) NewQueues(log *slog.Logger, reg prometheus.Registerer) (*Queues, error) {
-	queues, err := NewQueues(log, reg)
-	if err != nil {
-		return nil, err
-	}
-	queues.dial = c.dial
-	queues.corrected = c.corrected
-	return queues, nil
+	return &Queues{log: log, metrics: m, dial: c.dial, corrected: c.corrected, changed: make(chan struct{})}, nil
 }
 
 // now returns the time for signing requests, and for judging the expiry of a queue's credentials.
@@ -130,11 +120,11 @@ func (q *Queues) newReaders(cfg Queue) (list []*queueReader, err error) {
 			name: cfg.Name, kind: of.kind, receivers: cfg.Receivers, now: q.now, metrics: q.metrics,
 			log: q.log.With("queue", cfg.Name, "kind", of.kind),
 			client: &queueClient{
-				url: service.JoinPath("queues", of.queue, "messages"), client: dialServiceClient(proxy, q.dial), now: q.now,
+				url: service.JoinPath("queues", of.queue, "messages"), client: newServiceClient(proxy, q.dial), now: q.now,
 			},
 			token: &queueToken{
 				lock: make(chan struct{}, 1),
-				url:  tokens, client: dialServiceClient(tokenProxy, q.dial), credentials: cfg.Credentials, kind: of.kind, queue: of.queue, now: q.now,
+				url:  tokens, client: newServiceClient(tokenProxy, q.dial), credentials: cfg.Credentials, kind: of.kind, queue: of.queue, now: q.now,
 			},
 		}
 		r.token.fetched = func(err error) { r.metrics.request(r, requestToken, err) }

@@ -96,7 +96,7 @@ func readQueues(t *testing.T, change func(*aliyunsim.Config)) *queueRig {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if r.queues, err = aliyun.NewQueues(slog.New(slog.NewJSONHandler(r.logs, &slog.HandlerOptions{Level: slog.LevelDebug})), r.reg); err != nil {
+	if r.queues, err = new(aliyun.Client).NewQueues(slog.New(slog.NewJSONHandler(r.logs, &slog.HandlerOptions{Level: slog.LevelDebug})), r.reg); err != nil {
 		t.Fatal(err)
 	}
 	r.set = aliyun.Queue{Name: "q", Endpoint: addr, TokenEndpoint: addr, Plain: true, Credentials: keys,

@@ -21,7 +21,7 @@ func queueAt(t *testing.T, h http.HandlerFunc) *queueClient {
 	if err != nil {
 		t.Fatal(err)
 	}
-	client := newServiceClient(nil)
+	client := newServiceClient(nil, nil)
 	t.Cleanup(client.CloseIdleConnections)
 	return &queueClient{url: u.JoinPath("queues", "q", "messages"), client: client,
 		now: func() time.Time { return time.Date(2012, 3, 7, 18, 49, 58, 0, time.UTC) }}
@@ -146,7 +146,7 @@ func TestQueueTokenIsRenewed(t *testing.T) {
 		respond(200, `{"Code":"OK","MessageTokenDTO":{"AccessKeyId":"STS.1","AccessKeySecret":"s","SecurityToken":"t","ExpireTime":"`+end+`"}}`)(w, r)
 	})
 	u, _ := url.Parse(srv.URL + "/")
-	token := &queueToken{lock: make(chan struct{}, 1), url: u, client: newServiceClient(nil), credentials: testKeys(t), kind: queueOfReports, queue: "q", now: func() time.Time { return now }}
+	token := &queueToken{lock: make(chan struct{}, 1), url: u, client: newServiceClient(nil, nil), credentials: testKeys(t), kind: queueOfReports, queue: "q", now: func() time.Time { return now }}
 	steps := []struct {
 		name  string
 		after time.Duration
@@ -229,7 +229,7 @@ func TestQueueBodies(t *testing.T) {
 // readerOf returns a queueReader that uses c. The reader's credentials are valid for an hour.
 func readerOf(t *testing.T, c *queueClient) *queueReader {
 	t.Helper()
-	q, err := NewQueues(nil, nil)
+	q, err := new(Client).NewQueues(nil, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -319,7 +319,7 @@ func TestQueueTokenWhileItStops(t *testing.T) {
 	})
 	u, _ := url.Parse(srv.URL + "/")
 	ctx, cancel := context.WithCancel(t.Context())
-	token := &queueToken{lock: make(chan struct{}, 1), url: u, client: newServiceClient(nil), credentials: testKeys(t), kind: queueOfReports, queue: "q", now: time.Now,
+	token := &queueToken{lock: make(chan struct{}, 1), url: u, client: newServiceClient(nil, nil), credentials: testKeys(t), kind: queueOfReports, queue: "q", now: time.Now,
 		fetched: func(error) { cancel() }}
 	if keys, err := token.keys(ctx); err == nil && keys.reveal == nil {
 		t.Error("got neither credentials nor an error")

@@ -46,7 +46,7 @@ func TestIncomingParts(t *testing.T) {
 				if m.ESMClass&smpp.ESMClassUDHI == 0 != (tt.parts == 1) || len(m.ShortMessage) > 160 || tt.coding == 8 && len(m.ShortMessage) > 140 {
 					t.Errorf("part %d has esm_class %#x and %d octets; it must fit into one SMS, and UDHI must be set exactly for multipart messages", i, m.ESMClass, len(m.ShortMessage))
 				}
-				place, octets, _, err := (*smpp.SubmitSM)(m).Segment()
+				place, octets, _, err := (*smpp.SubmitSM)(m).SegmentIn(smpp.AlphabetGSM7)
 				if want := (smpp.Concat{Ref: 0x34, Total: uint8(tt.parts), Seq: uint8(i + 1)}); err != nil || tt.parts > 1 && place != want {
 					t.Errorf("part %d: header = %+v, err = %v; want %+v", i, place, err, want)
 				}

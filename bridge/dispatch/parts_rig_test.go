@@ -155,7 +155,7 @@ func (s *limitedSMSC) serve(conn net.Conn) {
 func (s *limitedSMSC) submit(m *smpp.SubmitSM) (smpp.Status, smpp.PDU) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	place, _, _, _ := m.Segment()
+	place, _, _, _ := m.SegmentIn(smpp.AlphabetGSM7)
 	phone, part := strings.TrimPrefix(m.DestinationAddr, "86"), max(1, int(place.Seq))
 	if !s.allows(phone, part) {
 		return s.status, &smpp.SubmitSMResp{}

@@ -31,7 +31,7 @@ func (h *handler) serveDialect(w http.ResponseWriter, r *http.Request) bool {
 	if !slices.Contains(d.Methods, r.Method) {
 		list := strings.Join(d.Methods, ", ")
 		body, _ := readBody(w, r) // Even its beginning may name the account.
-		recordMethod(r, d.Read(r, body, h.Now()).Account, list)
+		h.recordMethod(r, d.Read(r, body, h.Now()).Account, list)
 		w.Header().Set("Allow", list)
 		w.WriteHeader(http.StatusMethodNotAllowed)
 		return true
@@ -64,13 +64,13 @@ func (h *handler) sendDialect(w http.ResponseWriter, r *http.Request, d *dialect
 	unreadable := q.Fault != nil && q.Fault.Code == smpp.StatusInvOptParStream
 	hasLogin := q.Account != "" && q.Password != ""
 	if unreadable && !hasLogin { // The login may be in the unreadable part, so it must not count as failed.
-		recordEarly(r, q.Account, "dialect", faultDetail(q.Fault).Error())
+		h.recordEarly(r, q.Account, "dialect", faultDetail(q.Fault).Error())
 		return Sent{}, &Error{Code: q.Fault.Code, Message: q.Fault.Message}
 	}
 	anonymous := q.Account == "" && q.Password == ""
 	hasFields := len(body) > 0 || r.URL.RawQuery != ""
 	if anonymous && hasFields && !mayAwaitChallenge(r, d, &q) {
-		recordEarly(r, "", "no_credentials", "the request has no login in the fields of the dialect "+d.Name)
+		h.recordEarly(r, "", "no_credentials", "the request has no login in the fields of the dialect "+d.Name)
 	}
 	c, err := h.Authenticate(withLogin(r, &q), body)
 	if err != nil {
@@ -86,7 +86,7 @@ func (h *handler) sendDialect(w http.ResponseWriter, r *http.Request, d *dialect
 	switch {
 	case !h.mayUse(c.Account, d):
 		detail := errors.New("the account's key dialects does not list " + d.Name)
-		earlyrefusal.Record(ctx, earlyrefusal.Refusal{Account: c.Account, From: c.From, Reason: "dialect", Detail: detail.Error()})
+		h.Refusals.Record(ctx, earlyrefusal.Refusal{Account: c.Account, From: c.From, Reason: "dialect", Detail: detail.Error()})
 		return Sent{}, h.refuseMalformed(client, &send, errWrongLogin, malformed{detail, content})
 	case q.Fault != nil:
 		return Sent{}, h.refuseMalformed(client, &send, &Error{Code: q.Fault.Code, Message: q.Fault.Message}, malformed{faultDetail(q.Fault), content})

@@ -12,6 +12,7 @@ import (
 
 	"smppbridge/bridge/accept"
 	"smppbridge/bridge/httpapi/internal/field"
+	"smppbridge/bridge/internal/earlyrefusal"
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/refusal"
 	"smppbridge/smpp"
@@ -48,7 +49,8 @@ type Backend struct {
 	Policy   *policy.Current
 	Messages Messages
 	Now      func() time.Time
-	Tally    *refusal.Tally // counts problems for `smppctl accounts`; may be nil
+	Tally    *refusal.Tally         // counts problems for `smppctl accounts`; may be nil
+	Refusals *earlyrefusal.Recorder // may be nil
 }
 
 // answerTimeout ensures that a request is answered in less than 10 s.
@@ -71,40 +73,40 @@ func (h *handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	id, isMessage := strings.CutPrefix(r.URL.Path, PathMessages)
 	switch path := r.URL.Path; {
 	case path == PathSend:
-		if allow(w, r, http.MethodPost) {
+		if h.allow(w, r, http.MethodPost) {
 			h.serve(w, r, h.send)
 		}
 	case isMessage && id != "" && !strings.Contains(id, "/"):
-		if allow(w, r, http.MethodGet, http.MethodDelete) {
+		if h.allow(w, r, http.MethodGet, http.MethodDelete) {
 			h.serve(w, r, h.message)
 		}
 	case strings.HasPrefix(path, PathRefs):
-		if allow(w, r, http.MethodGet, http.MethodDelete) {
+		if h.allow(w, r, http.MethodGet, http.MethodDelete) {
 			h.serve(w, r, h.byRef)
 		}
 	case path == PathOpenAPI:
-		if allow(w, r, http.MethodGet, http.MethodHead) {
+		if h.allow(w, r, http.MethodGet, http.MethodHead) {
 			w.Header().Set("Content-Type", "application/json")
 			_, _ = w.Write(h.OpenAPI) // An error means that the caller has disconnected.
 		}
 	case path == PathReady:
-		if allow(w, r, http.MethodGet, http.MethodHead) {
+		if h.allow(w, r, http.MethodGet, http.MethodHead) {
 			h.serveReady(w)
 		}
 	case !h.serveDialect(w, r):
-		recordPath(r)
+		h.recordPath(r)
 		WriteError(w, &Error{Code: smpp.StatusInvCmdID, Message: "no such path; GET /api/sms/openapi.json lists the paths"})
 	}
 }
 
 // allow reports whether the request uses one of the given HTTP methods. If not, allow responds
 // with status 405.
-func allow(w http.ResponseWriter, r *http.Request, methods ...string) bool {
+func (h *handler) allow(w http.ResponseWriter, r *http.Request, methods ...string) bool {
 	if slices.Contains(methods, r.Method) {
 		return true
 	}
 	list := strings.Join(methods, ", ")
-	recordMethod(r, namedAccount(r), list)
+	h.recordMethod(r, namedAccount(r), list)
 	w.Header().Set("Allow", list)
 	writeAnswer(w, http.StatusMethodNotAllowed, Answer[any]{Code: smpp.StatusInvCmdID, Message: "this path allows only " + list})
 	return false

@@ -13,21 +13,21 @@ import (
 )
 
 // recordEarly shows the operator a refusal that comes before the login.
-func recordEarly(r *http.Request, account, reason, detail string) {
-	earlyrefusal.Record(r.Context(), earlyrefusal.Refusal{Account: account, From: peerOf(r), Reason: reason, Detail: detail})
+func (h *handler) recordEarly(r *http.Request, account, reason, detail string) {
+	h.Refusals.Record(r.Context(), earlyrefusal.Refusal{Account: account, From: peerOf(r), Reason: reason, Detail: detail})
 }
 
 // recordPath records a request for an unknown path. The path could hold a key, so it is not shown.
-func recordPath(r *http.Request) {
-	earlyrefusal.Record(r.Context(), earlyrefusal.Refusal{
+func (h *handler) recordPath(r *http.Request) {
+	h.Refusals.Record(r.Context(), earlyrefusal.Refusal{
 		Account: namedAccount(r), From: peerOf(r), Routine: r.Method == http.MethodGet || isProbe(r),
 		Reason: "path", Detail: "neither the API nor a dialect of the policy has the path",
 	})
 }
 
 // recordMethod records a request whose path allows only other methods.
-func recordMethod(r *http.Request, account, allowed string) {
-	earlyrefusal.Record(r.Context(), earlyrefusal.Refusal{
+func (h *handler) recordMethod(r *http.Request, account, allowed string) {
+	h.Refusals.Record(r.Context(), earlyrefusal.Refusal{
 		Account: account, From: peerOf(r), Routine: isProbe(r),
 		Reason: "method", Detail: "this path allows only " + allowed,
 	})
@@ -43,7 +43,7 @@ func isProbe(r *http.Request) bool {
 // the alerts see.
 func (h *handler) recordBadBody(r *http.Request, phones []string, code smpp.Status, detail string) {
 	account, password, _ := r.BasicAuth()
-	recordEarly(r, account, "body", detail)
+	h.recordEarly(r, account, "body", detail)
 
 	// A failed login counts towards a lockout, so a login is tried only if it was read whole.
 	hasLogin := password != "" && h.Policy.Load().Accounts[account] != nil

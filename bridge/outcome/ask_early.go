@@ -34,12 +34,10 @@ var askEarlyAfter = [...]time.Duration{10 * time.Second, 30 * time.Second, time.
 // reportSources remembers how the reports of each route arrive.
 type reportSources struct {
 	node    *state.Node
-	enabled bool
 	writing sync.Map // the routes whose record is being written
 }
 
-// ReportSources returns ReportsPushed or ReportsAsked for each route that has had a result. It is
-// empty without Options.AskEarly.
+// ReportSources returns ReportsPushed or ReportsAsked for each route that has had a result.
 func (o *Outcomes) ReportSources() map[string]string {
 	sources := map[string]string{}
 	for route := range o.policy.Load().Routes {
@@ -56,7 +54,7 @@ func (s *reportSources) pushedWithin(route string, d time.Duration) bool {
 }
 
 func (s *reportSources) notePush(route string) {
-	if s.enabled && !s.pushedWithin(route, renewPushed) {
+	if !s.pushedWithin(route, renewPushed) {
 		// The store keeps the time of an unchanged record, so the value must change.
 		s.write(route, ReportsPushed+" "+s.node.Clock().UTC().Format(time.RFC3339))
 	}
@@ -65,7 +63,7 @@ func (s *reportSources) notePush(route string) {
 // noteAnswer records that a query found a result. One lost report among pushed ones changes nothing.
 func (s *reportSources) noteAnswer(route string) {
 	r, _ := s.node.Store.Record(spaceReports, route)
-	if s.enabled && route != configs.RouteDryRun && string(r.Value) != ReportsAsked && !s.pushedWithin(route, trustPushed) {
+	if route != configs.RouteDryRun && string(r.Value) != ReportsAsked && !s.pushedWithin(route, trustPushed) {
 		s.write(route, ReportsAsked)
 	}
 }
@@ -86,7 +84,7 @@ func (s *reportSources) write(route, value string) {
 
 // needsAsking reports whether a route's messages are queried early.
 func (s *reportSources) needsAsking(r *policy.Route) bool {
-	return s.enabled && r != nil && r.Kind != configs.KindSMPP && r.Name != configs.RouteDryRun && !s.pushedWithin(r.Name, trustPushed)
+	return r != nil && r.Kind != configs.KindSMPP && r.Name != configs.RouteDryRun && !s.pushedWithin(r.Name, trustPushed)
 }
 
 // An earlyQuery is the latest early query about a message.

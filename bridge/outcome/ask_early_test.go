@@ -24,7 +24,6 @@ func TestRouteIsAskedEarly(t *testing.T) {
 			time.Sleep(trustPushed)
 		}, true},
 		{"only queries have found results", "api", func(r *rig) { r.sources.noteAnswer("api") }, true},
-		{"early queries are off", "api", func(r *rig) { r.sources.enabled = false }, false},
 		{"a message centre", "centre", func(*rig) {}, false},
 		{"a dry run", configs.RouteDryRun, func(*rig) {}, false},
 		{"a removed route", "removed", func(*rig) {}, false},
@@ -48,7 +47,6 @@ func TestQueryResultMarksTheRouteAsAsked(t *testing.T) {
 		{"the first result", "api", func(*rig) {}, 1},
 		{"a further result", "api", func(r *rig) { r.sources.noteAnswer("api") }, 0},
 		{"one lost report among pushed ones", "api", func(r *rig) { r.sources.notePush("api") }, 0},
-		{"early queries are off", "api", func(r *rig) { r.sources.enabled = false }, 0},
 		{"a dry run", configs.RouteDryRun, func(*rig) {}, 0},
 	} {
 		inRig(t, tt.name, func(t *testing.T, r *rig) {

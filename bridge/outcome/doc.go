@@ -66,7 +66,7 @@
 // missing report is polled after 2 and 10 minutes, and after 1, 6, 24 and 48 hours. After 72
 // hours, a message without a result ends as unknown. If the cluster was down for a part of that
 // time, the API is queried once more before the message ends. Messages with a final state are
-// purged after Options.Retention. Without pushed reports, Options.AskEarly adds queries after 10,
+// purged after Options.Retention. Without pushed reports, there are also queries after 10,
 // 30 and 60 seconds.
 //
 // Uncertain urgent messages have a pool of queries of their own, so no list delays them. A slow

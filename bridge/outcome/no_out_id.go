@@ -28,10 +28,10 @@ const olderThanCall = 30 * time.Second
 // is set only if such a row fits the attempt.
 func (o *Outcomes) findAttempt(ctx context.Context, pol *policy.Policy, a *store.Attempt, phone string) (provider.Found, error) {
 	found, err := o.sender.Find(ctx, a.Route, a.OutID, phone, o.callTime(a))
-	if err != nil || found.WithoutOutID == nil {
+	if err != nil || !found.MayBeListed() {
 		return found, err
 	}
-	among, err := o.findAmong(ctx, pol, a, phone, *found.WithoutOutID)
+	among, err := o.findAmong(ctx, pol, a, phone, found.WithoutOutID)
 	among.ListsOutIDs = found.ListsOutIDs
 	return among, err
 }
@@ -47,14 +47,14 @@ func (o *Outcomes) findAmong(ctx context.Context, pol *policy.Policy, a *store.A
 			return found, err
 		}
 	}
-	return provider.Found{WithoutOutID: &rows}, nil
+	return provider.Found{WithoutOutID: rows}, nil
 }
 
 // askUncertain queries the provider about an uncertain message. The answer keeps its rows without an
 // OutId only if one of them may stem from a call of this message.
 func (o *Outcomes) askUncertain(ctx context.Context, pol *policy.Policy, q *query, a *store.Attempt) {
 	q.found, q.err = o.ask(ctx, pol, a, &q.Message)
-	if q.found.WithoutOutID == nil {
+	if !q.found.MayBeListed() {
 		return
 	}
 	firstCall := a.Begun
@@ -69,7 +69,7 @@ func (o *Outcomes) askUncertain(ctx context.Context, pol *policy.Policy, q *quer
 		isConfirmed := q.found.ListsOutIDs || showsOtherValues(&s, &m)
 		return mayBeCall(pol, &s, a.Template) && !(isOlder && isConfirmed)
 	}
-	if !slices.ContainsFunc(*q.found.WithoutOutID, mayBeOurs) {
+	if !slices.ContainsFunc(q.found.WithoutOutID, mayBeOurs) {
 		q.found.WithoutOutID = nil
 	}
 }

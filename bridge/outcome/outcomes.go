@@ -37,8 +37,6 @@ type Options struct {
 	// Expire before it purges old messages.
 	Expire     func(ctx context.Context) error
 	Registerer prometheus.Registerer // nil = metrics are not registered
-	// AskEarly adds queries within a message's first minute, for routes without pushed reports.
-	AskEarly bool
 	// StreamGap is optional; see cluster.Node.StreamGap.
 	StreamGap func() time.Duration
 }
@@ -81,7 +79,7 @@ func NewOutcomes(o Options) *Outcomes {
 		routes:     routeNames{node: o.Node, policy: o.Policy},
 		check:      stateCheck{started: max(o.Node.Now().UnixMilli(), o.Node.Store.Clock()+1)},
 		answers:    queryAnswers{all: make(map[store.Number]queryAnswer)},
-		sources:    reportSources{node: o.Node, enabled: o.AskEarly},
+		sources:    reportSources{node: o.Node},
 		stamps:     ownStamps{node: o.Node},
 		references: referenceCalls{routes: make(map[string]referenceCall)},
 	}

@@ -42,7 +42,7 @@ func (o *Outcomes) withOtherCalls(q provider.Query, pol *policy.Policy, a *store
 	if !complete {
 		others = append(others, provider.OtherCall{Begun: q.Begun})
 	}
-	q.Others = &others
+	q.Others = others
 	return q
 }
 

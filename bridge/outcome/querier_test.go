@@ -137,7 +137,7 @@ func TestAnOldCallHasUnknownNeighbours(t *testing.T) {
 	r := newCallRig(t, time.Now(), nil)
 	for age, want := range map[time.Duration]int{time.Minute: 0, 59 * time.Minute: 1} {
 		a := store.Attempt{ID: 1, Begun: r.node.Now().Add(-age).UnixMilli()}
-		if got := len(*r.withOtherCalls(provider.Query{}, &policy.Policy{}, &a, "13900000001").Others); got != want {
+		if got := len(r.withOtherCalls(provider.Query{}, &policy.Policy{}, &a, "13900000001").Others); got != want {
 			t.Errorf("a call of age %v has %d other calls, want %d", age, got, want)
 		}
 	}
@@ -162,7 +162,7 @@ func TestNeighboursOfALostCall(t *testing.T) {
 				r.call(tt.itsRoute, store.Outcome{}, m)
 			}
 			lost := r.call(tt.ownRoute, store.Outcome{}, m)
-			if got := len(*r.withOtherCalls(provider.Query{}, r.pol, &lost, m.Phone).Others); got != tt.want {
+			if got := len(r.withOtherCalls(provider.Query{}, r.pol, &lost, m.Phone).Others); got != tt.want {
 				t.Errorf("other calls = %d, want %d", got, tt.want)
 			}
 		})
@@ -174,7 +174,7 @@ func TestNeighboursOfALostCall(t *testing.T) {
 		if err := r.node.Store.Close(); err != nil {
 			t.Fatal(err)
 		}
-		if got := len(*r.withOtherCalls(provider.Query{}, r.pol, &lost, m.Phone).Others); got != 1 {
+		if got := len(r.withOtherCalls(provider.Query{}, r.pol, &lost, m.Phone).Others); got != 1 {
 			t.Errorf("other calls = %d, want one that stands for the unknown ones", got)
 		}
 	})

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"smppbridge/bridge/provider"
+	"smppbridge/bridge/state"
 	"smppbridge/store"
 )
 
@@ -29,10 +30,8 @@ func (o *Outcomes) Matches(ctx context.Context, r provider.IncomingReport) bool 
 		if a, wait := o.attempts.attemptByPhone(&d); !wait {
 			return a.ID != 0
 		}
-		select {
-		case <-ctx.Done():
+		if !state.Sleep(ctx, matchEvery) {
 			return false
-		case <-time.After(matchEvery):
 		}
 	}
 }

@@ -187,7 +187,7 @@ func (o *Outcomes) askMembers(ctx context.Context, pol *policy.Policy, a *store.
 		case q.err != nil:
 		case q.found.Known:
 			count.addKnown(q.found.Ending)
-		case q.found.WithoutOutID != nil: // it may have been sent, so the batch may not be refused whole
+		case q.found.MayBeListed(): // it may have been sent, so the batch may not be refused whole
 			count.addKnown(store.EndUnknown)
 		default:
 			count.missing++

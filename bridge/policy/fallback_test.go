@@ -197,12 +197,20 @@ func TestExplanationOfAFallbackThatShortens(t *testing.T) {
 func TestWithdrawnFallbackYieldsToSignatureAsText(t *testing.T) {
 	const text = "【远山】设备A1状态变化。"
 	a := compile1(t, replaceOne(t, brandPolicy, "routes:", "classes: {notice: {on_withdrawn: refuse}}\nroutes:"), "whole")
-	if m, err := a.MatchText(text); m.Code != "SMS_1" {
+	if m, err := a.matchText(text); m.Code != "SMS_1" {
 		t.Errorf("template = %s, error %v; want the fallback", m.Code, err)
 	}
 	a.AllowedRoutes[0].missing = &Missing{Templates: map[string]provider.AuditState{"SMS_1": provider.AuditRejected}}
 	a.hasMissing = true
-	if m, err := a.MatchText(text); m.Code != "SMS_4" {
+	if m, err := a.matchText(text); m.Code != "SMS_4" {
 		t.Errorf("without the fallback's approval: template = %s, error %v; want SMS_4", m.Code, err)
 	}
+}
+
+// matchText converts a text of this account to a template, its parameters and an SMS signature
+// (sender name). The error is a *template.NoMatch.
+func (a *Account) matchText(text string) (template.Match, error) {
+	return a.preferFallback(namedContent{}, func(n namedContent) (template.Match, error) {
+		return a.matchOrFallBack(text, a.matchOptions, n)
+	})
 }

@@ -14,9 +14,8 @@ type Query struct {
 	International string    // the phone number with its country code, without "+"
 	Begun         time.Time // start of the API call, or zero for unknown
 	// Others lists the bridge's other recent calls to the same phone. It is set only if BizID is
-	// empty, so that a provider's records can be told apart without an id. The pointer keeps Query
-	// comparable.
-	Others *[]OtherCall
+	// empty, so that a provider's records can be told apart without an id.
+	Others []OtherCall
 }
 
 // An OtherCall is an API call that a Query does not ask about.

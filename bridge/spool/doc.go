@@ -9,9 +9,7 @@
 //
 // Each node later commits the pushes in its files, even the refused ones, and then deletes the
 // files. The store detects duplicates, so each report or message is delivered only once. If the
-// slow commit still succeeds, the metrics may count its reports only as duplicates. A node that runs
-// the first release of smppbridge cannot store these files. During an upgrade, the upgraded nodes
-// alone must therefore form the majority.
+// slow commit still succeeds, the metrics may count its reports only as duplicates.
 //
 //	spool.go    commits a push, or stores it on the voters
 //	files.go    stores each push as a JSON file, named after its arrival time

@@ -10,6 +10,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"smppbridge/bridge/state"
 )
 
 const (
@@ -46,9 +48,7 @@ func (s *Spool) Run(ctx context.Context) {
 			if err == nil {
 				continue
 			}
-			select {
-			case <-time.After(replayPause):
-			case <-ctx.Done():
+			if !state.Sleep(ctx, replayPause) {
 				return
 			}
 			if !warned {

@@ -221,6 +221,9 @@ func (c *Cluster) Sync(context.Context) error { return c.Store.Commit() }
 // InTouch implements state.Cluster.
 func (c *Cluster) InTouch() bool { return true }
 
+// LeaderID names no leader, so the node never asks one.
+func (c *Cluster) LeaderID() string { return "" }
+
 // Ask implements state.Cluster. It calls the handler set by PlayOthers.
 func (c *Cluster) Ask(_ context.Context, node, subject string, request []byte) ([]byte, error) {
 	c.mu.Lock()

@@ -63,14 +63,8 @@ func (s *Set) Explain(text string, opts Options, n int) Explanation {
 	return e
 }
 
-// Difference describes the first difference between a text and the template with the given
-// template code. It returns "" if the template matches. Quotations from the text are masked
-// with [Shape], so they reveal no words or numbers.
-func (s *Set) Difference(code, text string, opts Options) string {
-	return textOf(s.MaskedMismatch(code, text, opts))
-}
-
-// MaskedMismatch returns the result of [Set.Difference] as an error that can be translated, or nil.
+// MaskedMismatch describes the first difference between a text and a template as an error that can
+// be translated, or returns nil. Quotations are masked with [Shape], so they reveal no words or numbers.
 func (s *Set) MaskedMismatch(code, text string, opts Options) error {
 	return s.compare(code, text, opts, nil, Shape)
 }

@@ -159,23 +159,6 @@ func TestFill(t *testing.T) {
 	}
 }
 
-func TestAnyCharacter(t *testing.T) {
-	set, err := New([]Template{{Code: "A", Text: "${a}完"}, {Code: "B", Text: "${b}止", Vars: map[string]VarRule{"b": {Kind: Number}}}},
-		[]string{"阿里云"}, AnyCharacter())
-	if err != nil {
-		t.Fatal(err)
-	}
-	for text, want := range map[string]string{
-		"★ www.a.com完":                `阿里云 A {"a":"★ www.a.com"}`,
-		"1.2.3.4止":                    `阿里云 B {"b":"1.2.3.4"}`,
-		strings.Repeat("长", 36) + "完": `variable_refused: template A, variable a`,
-	} {
-		if got := describe(set.Match(text, Options{Sign: "阿里云"})); got != want {
-			t.Errorf("Match(%q) = %s, want %s", text, got, want)
-		}
-	}
-}
-
 func TestSubset(t *testing.T) {
 	set := mustNew(t, []Template{
 		{Code: "A", Text: "您好${a}"}, {Code: "B", Text: "您好${b}"}, {Code: "C", Text: "${c}"}, {Code: "D", Text: "您好${d}。"},

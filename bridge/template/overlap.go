@@ -51,61 +51,26 @@ type conflict struct {
 // Overlaps generates a sample text for each template and checks which other templates match it.
 // Every listed overlap is real, but some overlaps are missed. For example, "甲${a}" and
 // "${b}乙" both match "甲乙", but that text is never generated.
-func (s *Set) Overlaps(both func(a, b string) bool) (list []Overlap, undecided int) {
-	return s.overlaps(func(loser *compiled) func(int32) bool {
-		return func(rank int32) bool { return both == nil || both(s.templates[s.byRank[rank]].Code, loser.Code) }
-	})
-}
-
-// OverlapsWithin is like [Set.Overlaps], but takes lists of template codes, such as one list
-// per account. It returns a pair only if both templates are in the same list. It is faster than
-// Overlaps if many accounts have equal templates.
-func (s *Set) OverlapsWithin(lists [][]string) (list []Overlap, undecided int) {
-	listsOf := make([][]bits, len(s.templates)) // for each template, the lists that contain it
-	for _, codes := range lists {
-		ranks := newBits(len(s.templates))
-		for _, code := range codes {
-			if i, ok := s.byCode[code]; ok {
-				rank := s.templates[i].rank
-				ranks.set(rank)
-				listsOf[rank] = append(listsOf[rank], ranks)
-			}
-		}
-	}
-	together := newBits(len(s.templates))
-	return s.overlaps(func(loser *compiled) func(int32) bool {
-		clear(together)
-		for _, ranks := range listsOf[loser.rank] {
-			for i, word := range ranks {
-				together[i] |= word
-			}
-		}
-		return together.has
-	})
-}
-
-// overlaps examines each template t as a possible Loser. It lists the overlapping templates
-// that take priority over t. partners(t) must return a filter that selects the templates to
-// compare with t.
-func (s *Set) overlaps(partners func(loser *compiled) func(rank int32) bool) (list []Overlap, omitted int) {
+func (s *Set) Overlaps(both func(a, b string) bool) (list []Overlap, omitted int) {
 	conflicts := s.conflicts()
 	byWinner := make([][]Overlap, len(s.templates))
 	for _, i := range s.byRank {
 		loser := &s.templates[i]
-		counts, share := partners(loser), max(minOverlaps, overlapBudget/len(s.templates))
+		share := max(minOverlaps, overlapBudget/len(s.templates))
 		var listed [severities]int
 		for _, r := range conflicts[loser.pattern] {
 			for _, rank := range r.ranks {
 				if rank >= loser.rank {
 					break
 				}
+				winner := s.templates[s.byRank[rank]].Code
 				switch {
-				case !counts(rank):
+				case both != nil && !both(winner, loser.Code):
 				case listed[r.severity] == share:
 					omitted++
 				default:
 					listed[r.severity]++
-					byWinner[rank] = append(byWinner[rank], Overlap{Winner: s.templates[s.byRank[rank]].Code, Loser: loser.Code,
+					byWinner[rank] = append(byWinner[rank], Overlap{Winner: winner, Loser: loser.Code,
 						Text: r.text, ByCode: r.severity != lessSpecific, Hidden: r.severity == covered})
 				}
 			}

@@ -174,9 +174,9 @@ func TestOverlapsOfEqualTemplates(t *testing.T) {
 	if got, omitted := s.Overlaps(nil); len(got) > overlapBudget || len(got)+omitted != n*(n-1)/2 {
 		t.Errorf("listed pairs = %d, omitted pairs = %d; want at most overlapBudget listed, and all others omitted", len(got), omitted)
 	}
-	got, omitted := s.OverlapsWithin([][]string{{"001"}, {"999", "998"}, {"002", "unknown"}})
+	got, omitted := s.Overlaps(func(a, b string) bool { return a == "998" && b == "999" })
 	if want := []Overlap{{"998", "999", "码7", true, true}}; !slices.Equal(got, want) || omitted != 0 {
-		t.Errorf("OverlapsWithin = %+v, %d; want %+v, 0", got, omitted, want)
+		t.Errorf("Overlaps of one pair = %+v, %d; want %+v, 0", got, omitted, want)
 	}
 }
 

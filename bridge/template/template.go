@@ -39,9 +39,9 @@ type Set struct {
 	// limits is nil except in a result of Set.Shortening. It has each template's original rules.
 	limits [][]VarRule
 
-	anyCharacter, simplifiedOnly bool
-	optOutVerbs                  bool  // true if pattern.optOutVerb is set for any template
-	bracketed                    sides // the sides at which any template has a bracket
+	simplifiedOnly bool
+	optOutVerbs    bool  // true if pattern.optOutVerb is set for any template
+	bracketed      sides // the sides at which any template has a bracket
 }
 
 // compiled is a parsed template that is ready for matching.
@@ -57,10 +57,6 @@ type compiled struct {
 
 // A SetOption changes the matching rules for all templates of a Set.
 type SetOption func(*Set)
-
-// AnyCharacter allows the brackets 【】, emoji, URLs and IP addresses in the values of
-// variables. Use it only if Alibaba Cloud accepts such values from your account.
-func AnyCharacter() SetOption { return func(s *Set) { s.anyCharacter = true } }
 
 // FormerSignatures makes each key of replacements another spelling of the signature that it maps to.
 // A match has the name of that signature.
@@ -136,7 +132,7 @@ func (s *Set) buildIndexes() {
 // unindexedCopy returns a copy of s in which each template has a new pattern.
 func (s *Set) unindexedCopy() *Set {
 	c := &Set{root: s.root, limits: s.limits, templates: slices.Clone(s.templates), byCode: s.byCode, byRank: s.byRank,
-		signs: s.signs, signNames: s.signNames, anyCharacter: s.anyCharacter, simplifiedOnly: s.simplifiedOnly}
+		signs: s.signs, signNames: s.signNames, simplifiedOnly: s.simplifiedOnly}
 	c.scratch.New = s.scratch.New
 	for i := range c.templates {
 		t := &c.templates[i]
@@ -175,13 +171,6 @@ func (s *Set) addTemplate(t Template) error {
 	rules, bad := checkVariables(t, literals, names)
 	if faults = append(faults, bad...); len(faults) > 0 {
 		return errors.Join(faults...)
-	}
-	if s.anyCharacter {
-		for i := range rules {
-			if rules[i].Kind == Any {
-				rules[i].Kind = Free
-			}
-		}
 	}
 	t.Vars = maps.Clone(t.Vars)
 	s.byCode[t.Code] = int32(len(s.templates))

@@ -24,12 +24,12 @@ func (r VarRule) hasTraditional(v string) bool {
 }
 
 // hasForbidden reports whether v contains a forbidden URL or traditional character.
-// AnyCharacter disables the first check, and RefuseTraditional enables the second.
+// RefuseTraditional enables the second check.
 func (s *Set) hasForbidden(r VarRule, v string) bool {
 	if s.sureOnly() && r.Kind == emailAddress && strings.Contains(v, "*") {
 		return true
 	}
-	return !s.anyCharacter && r.hasURLAt(v, s.sureOnly()) || s.simplifiedOnly && r.hasTraditional(v)
+	return r.hasURLAt(v, s.sureOnly()) || s.simplifiedOnly && r.hasTraditional(v)
 }
 
 // traditionalBits has bit c-0x4E00 set for each traditional character c. A test recomputes the

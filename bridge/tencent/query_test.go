@@ -49,7 +49,7 @@ func TestRecordOfALostAnswer(t *testing.T) {
 	r := newRig(t, func(c *tencentsim.Config) { c.ReportDelay = time.Minute })
 	begun := r.now()
 	ask := func(others ...provider.OtherCall) []any {
-		f, err := r.Query(t.Context(), provider.Query{Route: "r", International: testPhone, OutID: "lost", Begun: begun, Others: &others})
+		f, err := r.Query(t.Context(), provider.Query{Route: "r", International: testPhone, OutID: "lost", Begun: begun, Others: others})
 		check(t, err)
 		return []any{f.Known, f.Final, f.Err}
 	}

@@ -37,14 +37,10 @@ type sendRecord struct {
 // the only explanation for exactly one record of its time. In every other case, also if the API
 // refuses the query, the call is not found. That never causes a resend.
 func (c *Client) findRecord(ctx context.Context, r *route, q *provider.Query) provider.Found {
-	var others []provider.OtherCall
-	if q.Others != nil {
-		others = *q.Others
-	}
 	lookalike := func(o provider.OtherCall) bool {
 		return o.BizID == "" && o.Begun.Sub(q.Begun).Abs() <= recordBefore+recordAfter
 	}
-	if q.Begun.IsZero() || slices.ContainsFunc(others, lookalike) {
+	if q.Begun.IsZero() || slices.ContainsFunc(q.Others, lookalike) {
 		return provider.Found{}
 	}
 	begin, end := q.Begun.Add(-recordBefore).Unix(), q.Begun.Add(recordAfter).Unix()
@@ -58,7 +54,7 @@ func (c *Client) findRecord(ctx context.Context, r *route, q *provider.Query) pr
 	}
 	left := slices.DeleteFunc(resp.SendRecordSet, func(s sendRecord) bool {
 		return s.SendTime < begin || s.SendTime > end ||
-			s.SerialNo != "" && slices.ContainsFunc(others, func(o provider.OtherCall) bool { return o.BizID == s.SerialNo })
+			s.SerialNo != "" && slices.ContainsFunc(q.Others, func(o provider.OtherCall) bool { return o.BizID == s.SerialNo })
 	})
 	if len(left) != 1 {
 		return provider.Found{}

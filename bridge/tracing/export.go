@@ -170,7 +170,7 @@ func (e *exporter) post(ctx context.Context, body []byte) answer {
 	a := answer{err: fmt.Errorf("the collector answered with HTTP status %d", resp.StatusCode)}
 	switch resp.StatusCode {
 	case http.StatusTooManyRequests, http.StatusBadGateway, http.StatusServiceUnavailable, http.StatusGatewayTimeout:
-		a.retry, a.retryAfter = true, retryAfter(resp.Header.Get("Retry-After"))
+		a.retry, a.retryAfter = true, httpcall.RetryAfter(resp.Header, maxRetryAfter)
 	}
 	return a
 }
@@ -189,15 +189,6 @@ func partialSuccess(body []byte) answer {
 		return answer{}
 	}
 	return answer{rejected: n, err: fmt.Errorf("the collector rejected %d spans: %.200q", n, r.PartialSuccess.ErrorMessage)}
-}
-
-// retryAfter parses the header Retry-After, which holds seconds or a date.
-func retryAfter(header string) time.Duration {
-	if at, err := http.ParseTime(header); err == nil {
-		return max(0, min(time.Until(at), maxRetryAfter))
-	}
-	seconds, _ := strconv.Atoi(header)
-	return time.Duration(max(0, min(seconds, int(maxRetryAfter.Seconds())))) * time.Second
 }
 
 // withoutURL removes the URL from an error, because the URL can contain a secret.

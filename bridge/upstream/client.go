@@ -104,9 +104,6 @@ func (c *Client) SetRoutes(routes []Route) error {
 	return nil
 }
 
-// Has reports whether there is a route of that name.
-func (c *Client) Has(route string) bool { return (*c.routes.Load())[route] != nil }
-
 // Run keeps all routes bound until ctx ends. It then waits for pending submits, unbinds, and
 // returns ctx's error.
 func (c *Client) Run(ctx context.Context) error {

@@ -181,14 +181,14 @@ func TestRoutesChange(t *testing.T) {
 			t.Fatal(err)
 		}
 		pass(time.Second)
-		if r.centre.connections() != 2 || !r.Has("up") || !r.Bound("other") {
+		if r.centre.connections() != 2 || (*r.routes.Load())["up"] == nil || !r.Bound("other") {
 			t.Errorf("%d connections after adding a route, want 2", r.centre.connections())
 		}
 		if err := r.SetRoutes([]Route{other}); err != nil {
 			t.Fatal(err)
 		}
 		pass(2 * time.Second)
-		if n := r.centre.count(smpp.UnbindID); n != 1 || r.Has("up") || r.centre.connections() != 2 {
+		if n := r.centre.count(smpp.UnbindID); n != 1 || (*r.routes.Load())["up"] != nil || r.centre.connections() != 2 {
 			t.Errorf("%d unbinds, %d connections after removing a route, want 1 and 2", n, r.centre.connections())
 		}
 		if a := r.submit("o", testText); a.Code != codeNoRoute || a.Kind != store.OutcomeRetry {

@@ -86,7 +86,7 @@ func inRig(t *testing.T, status func(post) int, test func(*rig)) {
 			Missing: func(*configs.Policy) map[string]*policy.Missing { return nil }, After: func(*policy.Policy) {},
 		}, nil)
 		r := &rig{t: t, registry: prometheus.NewRegistry()}
-		r.Poster = NewPoster(node, current, new(refusal.Tally), r.registry)
+		r.Poster = NewPoster(node, current, new(refusal.Tally), nil, r.registry)
 		r.setURL(webURL)
 		r.key = r.newKey("web")
 		listener, server := make(pipeListener), &http.Server{Handler: r.receiver(status)}

@@ -7,7 +7,6 @@ import (
 	"encoding/json"
 	"errors"
 	"io"
-	"math"
 	"net"
 	"net/http"
 	"strconv"
@@ -50,22 +49,23 @@ type failure struct {
 	busy           bool          // retryAfter applies to all events, not only to this one
 }
 
-func newClient() *http.Client {
+// A Dial makes the TCP connections to the webhooks.
+type Dial func(ctx context.Context, network, address string) (net.Conn, error)
+
+func newClient(dial Dial) *http.Client {
+	if dial == nil {
+		dial = (&net.Dialer{Timeout: postTimeout}).DialContext
+	}
 	return &http.Client{
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 		// If a request times out while the Transport is connecting, the Transport keeps trying
 		// in the background. So dialing and the TLS handshake need their own timeouts.
 		Transport: &http.Transport{
-			Proxy: httpcall.Proxy, DialContext: (&net.Dialer{Timeout: postTimeout}).DialContext, TLSHandshakeTimeout: postTimeout,
+			Proxy: httpcall.Proxy, DialContext: dial, TLSHandshakeTimeout: postTimeout,
 			MaxIdleConns: 1000, MaxIdleConnsPerHost: 1000, IdleConnTimeout: 30 * time.Second,
 			MaxResponseHeaderBytes: maxResponse, DisableCompression: true,
 		},
 	}
-}
-
-// DialWith replaces the function that makes the TCP connections to the webhooks. Call it before Lead.
-func (p *Poster) DialWith(dial func(ctx context.Context, network, address string) (net.Conn, error)) {
-	p.client.Transport.(*http.Transport).DialContext = dial
 }
 
 // post sends one receipt or incoming message to a webhook. It returns nil if the server has
@@ -89,29 +89,11 @@ func (p *Poster) post(ctx context.Context, to target, entry *store.Receipt) *fai
 		_, _ = io.CopyN(io.Discard, resp.Body, maxResponse)
 	}
 	if resp.StatusCode/100 != 2 {
-		f := &failure{reason: resultStatus, detail: "HTTP status " + strconv.Itoa(resp.StatusCode), retryAfter: retryAfter(resp.Header)}
+		f := &failure{reason: resultStatus, detail: "HTTP status " + strconv.Itoa(resp.StatusCode), retryAfter: httpcall.RetryAfter(resp.Header, maxBackoff)}
 		f.busy = f.retryAfter > 0 && (resp.StatusCode == http.StatusTooManyRequests || resp.StatusCode == http.StatusServiceUnavailable)
 		return f
 	}
 	return nil
-}
-
-// retryAfter reads seconds or a date (RFC 9110, 10.2.3), up to maxBackoff. A date is compared with
-// the receiver's own clock, if the answer shows it.
-func retryAfter(h http.Header) time.Duration {
-	text := h.Get("Retry-After")
-	seconds, err := strconv.ParseFloat(text, 64)
-	if at, dateErr := http.ParseTime(text); dateErr == nil {
-		now, unknown := http.ParseTime(h.Get("Date"))
-		if unknown != nil {
-			now = time.Now()
-		}
-		seconds, err = at.Sub(now).Seconds(), nil
-	}
-	if err != nil || math.IsNaN(seconds) {
-		return 0
-	}
-	return time.Duration(min(max(seconds, 0), maxBackoff.Seconds()) * float64(time.Second))
 }
 
 func (p *Poster) newRequest(ctx context.Context, to target, entry *store.Receipt) (*http.Request, error) {

@@ -26,9 +26,9 @@ type Poster struct {
 	metrics *metrics
 }
 
-// NewPoster returns a Poster that counts failed POSTs in tally. The Registerer can be nil.
-func NewPoster(node *state.Node, current *policy.Current, tally *refusal.Tally, reg prometheus.Registerer) *Poster {
-	p := &Poster{node: node, policy: current, tally: tally, client: newClient(), metrics: newMetrics(reg)}
+// NewPoster returns a Poster that counts failed POSTs in tally. The last two arguments can be nil.
+func NewPoster(node *state.Node, current *policy.Current, tally *refusal.Tally, dial Dial, reg prometheus.Registerer) *Poster {
+	p := &Poster{node: node, policy: current, tally: tally, client: newClient(dial), metrics: newMetrics(reg)}
 	if reg != nil {
 		reg.MustRegister(newGauges(p))
 	}

@@ -362,7 +362,7 @@ func TestFailedRemovalRepeatsNoEvent(t *testing.T) {
 			cluster.Decide(nil)
 			r.want("POSTs", len(r.after(time.Minute)), 1)
 			removal := cluster.Proposals()[len(cluster.Proposals())-1].(*store.Delivered)
-			r.want("details and node for the journal", fmt.Sprintln(removal.Detailed, removal.Node), "true n1\n")
+			r.want("node for the journal", removal.Node, "n1")
 			r.want("waiting events", r.waiting("web"), 0)
 		})
 	}

@@ -13,6 +13,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"smppbridge/bridge/state"
 )
 
 // diskSize is the size of a node's sparse disk image.
@@ -189,12 +191,6 @@ func (d *disk) free() error { return os.Remove(filepath.Join(d.dir, fillerName))
 
 // pause sleeps for d, or returns ctx's error.
 func pause(ctx context.Context, d time.Duration) error {
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-t.C:
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
-	}
+	state.Sleep(ctx, d)
+	return ctx.Err()
 }

@@ -17,7 +17,7 @@ func decodeParts(t *testing.T, all *textSet, n int64) (string, []*smpp.SubmitSM)
 	var text strings.Builder
 	pdus := submitsOf(t, all, n)
 	for i, sm := range pdus {
-		_, octets, _, err := sm.Segment()
+		_, octets, _, err := sm.SegmentIn(smpp.AlphabetGSM7)
 		if err != nil {
 			t.Fatalf("part %d: %v", i, err)
 		}
@@ -94,7 +94,7 @@ func TestLongTextIsCutIntoParts(t *testing.T) {
 // in octets.
 func checkPart(t *testing.T, sm *smpp.SubmitSM, want smpp.Concat, size int) {
 	t.Helper()
-	c, octets, part, err := sm.Segment()
+	c, octets, part, err := sm.SegmentIn(smpp.AlphabetGSM7)
 	if err != nil || part != (want.Total > 1) || len(octets) != size {
 		t.Errorf("part %d: text length = %d (concatenated = %v, error = %v), want %d", want.Seq, len(octets), part, err, size)
 	}

@@ -33,7 +33,7 @@ func submitOf(t *testing.T, m *textSet, seq uint32, n int64) (*smpp.SubmitSM, st
 	if err := sm.Decode(body); err != nil {
 		t.Fatalf("message %d: %v", n, err)
 	}
-	_, octets, _, err := sm.Segment()
+	_, octets, _, err := sm.SegmentIn(smpp.AlphabetGSM7)
 	if err != nil {
 		t.Fatalf("message %d: %v", n, err)
 	}

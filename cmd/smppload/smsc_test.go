@@ -154,7 +154,7 @@ func (c *fakeSMSC) noteLocked(m *smpp.SubmitSM) {
 	if _, ok := m.TLVs.Get(tagUserMessageReference); ok {
 		c.marked++
 	}
-	if _, octets, _, err := m.Segment(); err == nil {
+	if _, octets, _, err := m.SegmentIn(smpp.AlphabetGSM7); err == nil {
 		if text, err := smpp.DecodeText(m.DataCoding, smpp.AlphabetGSM7, octets); err == nil {
 			c.texts[text]++
 		}

@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"github.com/ncruces/go-sqlite3"
+
+	"smppbridge/bridge/state"
 )
 
 // A copyRun fills the gaps of the local journal from another journal, the source. A gap is a
@@ -109,10 +111,7 @@ func (r *copyRun) copyDay(ctx context.Context, s DaySummary) error {
 		if request.After = page.Next; page.Next == 0 {
 			break
 		}
-		select { // pause, so that both nodes have time to process messages
-		case <-ctx.Done():
-		case <-time.After(min(time.Since(began), time.Second)):
-		}
+		state.Sleep(ctx, min(time.Since(began), time.Second)) // pause, so that both nodes have time to process messages
 	}
 	if g, ok := r.refused[s.Day]; ok {
 		complete = gapsOutside(complete, g)

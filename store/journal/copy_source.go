@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/ncruces/go-sqlite3"
+
+	"smppbridge/bridge/state"
 )
 
 // These constants name the types of requests between nodes. A response to subjectRows holds
@@ -109,10 +111,8 @@ func importUpTo(ctx context.Context, j *Journal, p Position) error {
 	ctx, cancel := context.WithTimeout(ctx, importTimeout)
 	defer cancel()
 	for wait := time.Duration(0); j.progress.get().Lineages[p.Lineage] < p.Index; wait += 20 * time.Millisecond {
-		select {
-		case <-ctx.Done():
+		if !state.Sleep(ctx, wait) {
 			return fmt.Errorf("wait for entry %d: %w", p.Index, ctx.Err())
-		case <-time.After(wait):
 		}
 		if err := j.Sync(ctx); err != nil {
 			return err

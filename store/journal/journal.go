@@ -13,6 +13,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"smppbridge/bridge/state"
 	"smppbridge/store"
 )
 
@@ -161,7 +162,7 @@ func (j *Journal) Run(ctx context.Context) error {
 		case <-tick.C:
 		case <-filled:
 			if !j.catchUp.inUse() {
-				sleep(ctx, gatherFor)
+				state.Sleep(ctx, gatherFor)
 			}
 			j.burst.yield(ctx, firstPause)
 		}

@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"smppbridge/bridge/state"
 	"smppbridge/store"
 )
 
@@ -81,14 +82,6 @@ func (m *burstMeter) yield(ctx context.Context, limit time.Duration) {
 		if pause <= 0 {
 			return
 		}
-		sleep(ctx, pause)
-	}
-}
-
-// sleep returns after d, or when ctx ends.
-func sleep(ctx context.Context, d time.Duration) {
-	select {
-	case <-ctx.Done():
-	case <-time.After(d):
+		state.Sleep(ctx, pause)
 	}
 }

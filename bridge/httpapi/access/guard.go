@@ -45,6 +45,7 @@ const wrongCredentials = "the account, password or signature is wrong"
 type Guard struct {
 	node     *state.Node
 	sessions *session.Registry
+	early    *earlyrefusal.Recorder
 	proxies  Proxies
 	insecure bool
 	sites    http.CrossOriginProtection
@@ -56,8 +57,8 @@ type Guard struct {
 }
 
 // NewGuard returns a Guard with the node's settings. reg may be nil.
-func NewGuard(node *state.Node, sessions *session.Registry, cfg configs.API, reg prometheus.Registerer) *Guard {
-	g := &Guard{node: node, sessions: sessions, proxies: cfg.Proxy.Networks(), insecure: cfg.Insecure, open: make(map[string]int)}
+func NewGuard(node *state.Node, sessions *session.Registry, early *earlyrefusal.Recorder, cfg configs.API, reg prometheus.Registerer) *Guard {
+	g := &Guard{node: node, sessions: sessions, early: early, proxies: cfg.Proxy.Networks(), insecure: cfg.Insecure, open: make(map[string]int)}
 	g.refused = promauto.With(reg).NewCounterVec(prometheus.CounterOpts{
 		Name: "smppbridge_api_access_refused_total", Help: "Requests to the HTTP API that failed an access check, by reason."}, []string{"reason"})
 	for _, reason := range slices.Concat(policy.RefusalReasons, []string{policy.RefusalReason(policy.RefusedSignature), reasonPlain, reasonCrossSite, reasonAnonymous, reasonWindow}) {
@@ -79,7 +80,7 @@ func (g *Guard) Authenticate(r *http.Request, body []byte) (httpapi.Caller, erro
 	record := func(reason, detail string) {
 		awaitsChallenge := reason == reasonAnonymous && anonymous
 		routine := awaitsChallenge || reason == reasonPlain // The latter has its own warning.
-		earlyrefusal.Record(r.Context(), earlyrefusal.Refusal{Account: account, From: from, Reason: reason, Detail: detail, Routine: routine})
+		g.early.Record(r.Context(), earlyrefusal.Refusal{Account: account, From: from, Reason: reason, Detail: detail, Routine: routine})
 	}
 	switch {
 	case client.Exposed && !g.insecure:

@@ -124,7 +124,7 @@ func (s *fleetCluster) InTouch() bool {
 	return s.aliveLocked() && time.Since(s.m.touched) < reapAfter/3
 }
 
-// LeaderID implements the optional interface leaderLocator of package accept.
+// LeaderID implements Cluster.
 func (s *fleetCluster) LeaderID() string {
 	f := s.m.f
 	f.mu.Lock()

@@ -32,7 +32,7 @@ func TestIncomingPayload(t *testing.T) {
 		old.Expect(smpp.BindReceiverRespID)
 		r.comes(up(long, deep, func(m *provider.IncomingMessage) { m.ID = "3" }))
 		seq, m = old.incoming()
-		if place, _, ok, _ := (*smpp.SubmitSM)(m).Segment(); !ok || place.Total != 8 || m.TLVs != "" {
+		if place, _, ok, _ := (*smpp.SubmitSM)(m).SegmentIn(smpp.AlphabetGSM7); !ok || place.Total != 8 || m.TLVs != "" {
 			t.Errorf("SMPP 3.3 session: part = %+v, TLV length = %d; want 8 parts and no TLVs", place, len(m.TLVs))
 		}
 		old.Respond(seq, smpp.StatusOK, &smpp.DeliverSMResp{})
@@ -43,7 +43,7 @@ func TestIncomingPayload(t *testing.T) {
 func (e *esme) part() (seq uint32, place smpp.Concat) {
 	e.r.t.Helper()
 	seq, m := e.incoming()
-	place, _, ok, err := (*smpp.SubmitSM)(m).Segment()
+	place, _, ok, err := (*smpp.SubmitSM)(m).SegmentIn(smpp.AlphabetGSM7)
 	if !ok || err != nil {
 		e.r.t.Fatalf("the deliver_sm is not a part of a long message: %v", err)
 	}
@@ -123,7 +123,7 @@ func TestIncomingPartsStayTogether(t *testing.T) {
 				}
 				for { // skip the short messages that the first receiver got
 					if _, m := a.incoming(); m.ESMClass == smpp.ESMClassUDHI {
-						if place, _, _, _ := (*smpp.SubmitSM)(m).Segment(); place.Seq != 2 || place.Ref != first.Ref {
+						if place, _, _, _ := (*smpp.SubmitSM)(m).SegmentIn(smpp.AlphabetGSM7); place.Seq != 2 || place.Ref != first.Ref {
 							t.Errorf("got part %+v, want part 2 with the same reference", place)
 						}
 						break
@@ -135,7 +135,7 @@ func TestIncomingPartsStayTogether(t *testing.T) {
 				for len(seqs) < 3 {
 					seq, m := b.incoming()
 					b.Respond(seq, smpp.StatusOK, &smpp.DeliverSMResp{})
-					place, _, ok, _ := (*smpp.SubmitSM)(m).Segment()
+					place, _, ok, _ := (*smpp.SubmitSM)(m).SegmentIn(smpp.AlphabetGSM7)
 					if !ok {
 						texts[textOf(t, m)] = true
 						continue

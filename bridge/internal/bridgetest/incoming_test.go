@@ -104,7 +104,7 @@ func (e *esme) hears(st smpp.Status) string {
 
 func textOf(t testing.TB, m *smpp.DeliverSM) string {
 	t.Helper()
-	_, octets, _, err := (*smpp.SubmitSM)(m).Segment()
+	_, octets, _, err := (*smpp.SubmitSM)(m).SegmentIn(smpp.AlphabetGSM7)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -24,7 +24,7 @@ func (a unnamedAPI) Sent(context.Context, string, string, time.Time, time.Time) 
 
 func (a unnamedAPI) Find(ctx context.Context, route, _, phone string, begun time.Time) (provider.Found, error) {
 	rows, err := a.Sent(ctx, route, phone, begun, begun)
-	return provider.Found{WithoutOutID: &rows}, err
+	return provider.Found{WithoutOutID: rows}, err
 }
 
 func (a unnamedAPI) FindBizID(_ context.Context, _, bizID, _ string, begun time.Time) (provider.Found, error) {
@@ -93,7 +93,7 @@ type datedAPI struct {
 
 func (a *datedAPI) Find(context.Context, string, string, string, time.Time) (provider.Found, error) {
 	rows := []provider.SentSMS{{MinAge: time.Since(a.rowSent), Content: strings.TrimSpace(a.content)}, {Template: "SMS_OTHER"}}
-	return provider.Found{WithoutOutID: &rows, ListsOutIDs: a.content == ""}, nil
+	return provider.Found{WithoutOutID: rows, ListsOutIDs: a.content == ""}, nil
 }
 
 func TestOlderRowIsAnotherProgramsSMS(t *testing.T) {
@@ -193,4 +193,40 @@ func TestOlderRowBeforeTheCallOfAScheduledLongText(t *testing.T) {
 		pass(7 * time.Minute)
 		wantValue(t, "calls", len(a.called()), 2)
 	}, func(c *bridge.Config) { c.Sender = a })
+}
+
+// fixedRowsAPI answers each query with the same rows without an OutId.
+type fixedRowsAPI struct {
+	*api
+	rows []provider.SentSMS
+}
+
+func (a fixedRowsAPI) Find(context.Context, string, string, string, time.Time) (provider.Found, error) {
+	return provider.Found{WithoutOutID: a.rows}, nil
+}
+
+func TestEmptyListPreventsNoResend(t *testing.T) {
+	for name, tt := range map[string]struct {
+		rows  []provider.SentSMS
+		calls int
+	}{
+		"no list":       {nil, 2},
+		"an empty list": {[]provider.SentSMS{}, 2},
+		"an empty row":  {[]provider.SentSMS{{}}, 1},
+	} {
+		a := fixedRowsAPI{new(api), tt.rows}
+		a.send = func(c provider.Call) provider.Answer {
+			if len(a.called()) > 1 {
+				return goesWell(c)
+			}
+			return provider.Answer{Kind: store.OutcomeUncertain, Whole: true}
+		}
+		inRig(t, func(t *testing.T, r *rig) {
+			r.bind("any", smpp.Transmitter).accepted("hello")
+			pass(6 * time.Minute)
+			if got := len(a.called()); got != tt.calls {
+				t.Errorf("%s: %d calls, want %d", name, got, tt.calls)
+			}
+		}, func(c *bridge.Config) { c.Sender = a })
+	}
 }

@@ -109,10 +109,6 @@ func (a *detailsAPI) fail(err error, after ...time.Duration) {
 // inPolls runs a test with a bridge that sends through a detailsAPI. The optional arguments
 // edit the test policy. They are pairs of old and new strings, as in strings.NewReplacer.
 func inPolls(t *testing.T, f func(*testing.T, *rig, *detailsAPI), replace ...string) {
-	inEarlyPolls(t, false, f, replace...)
-}
-
-func inEarlyPolls(t *testing.T, early bool, f func(*testing.T, *rig, *detailsAPI), replace ...string) {
 	a := &detailsAPI{ended: make(map[string]bool)}
 	inRig(t, func(t *testing.T, r *rig) {
 		a.api = r.api
@@ -121,7 +117,7 @@ func inEarlyPolls(t *testing.T, early bool, f func(*testing.T, *rig, *detailsAPI
 		}
 		pass(time.Second)
 		f(t, r, a)
-	}, func(c *bridge.Config) { c.Sender, c.Retention, c.AskEarly = a, 200*time.Hour, early })
+	}, func(c *bridge.Config) { c.Sender, c.Retention = a, 200*time.Hour })
 }
 
 // phoneOf addresses a submit_sm to the n-th phone.
@@ -362,7 +358,7 @@ func TestPollStopsAfterErrCannotAsk(t *testing.T) {
 
 // Early answers without a result change nothing: the message is neither resent nor polled later.
 func TestAskEarlySchedule(t *testing.T) {
-	inEarlyPolls(t, true, func(t *testing.T, r *rig, a *detailsAPI) {
+	inPolls(t, func(t *testing.T, r *rig, a *detailsAPI) {
 		n := r.bind("any", smpp.Transmitter).accepted("hello")
 		var ages []int
 		for age := range 130 {
@@ -381,7 +377,7 @@ func TestAskEarlySchedule(t *testing.T) {
 }
 
 func TestAskEarlyOnlyWithoutPushes(t *testing.T) {
-	inEarlyPolls(t, true, func(t *testing.T, r *rig, a *detailsAPI) {
+	inPolls(t, func(t *testing.T, r *rig, a *detailsAPI) {
 		phones := 0
 		check := func(when string, want store.State, source string) {
 			t.Helper()
@@ -410,7 +406,7 @@ func TestAskEarlyOnlyWithoutPushes(t *testing.T) {
 
 // Overdue messages go first, and all queries together stay within query_qps.
 func TestAskEarlyTakesWhatIsLeft(t *testing.T) {
-	inEarlyPolls(t, true, func(t *testing.T, r *rig, a *detailsAPI) {
+	inPolls(t, func(t *testing.T, r *rig, a *detailsAPI) {
 		e := r.bind("any", smpp.Transmitter)
 		for i := range 60 {
 			e.accepted("hello", phoneOf(i))

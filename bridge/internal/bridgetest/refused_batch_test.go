@@ -82,7 +82,7 @@ func (a *refusingAPI) Find(_ context.Context, _, outID, phone string, _ time.Tim
 	}
 	at, ok := a.sent[i][outID]
 	if !ok && i == 3 && a.rowAge != 0 {
-		return provider.Found{WithoutOutID: &[]provider.SentSMS{{MinAge: a.rowAge}}, ListsOutIDs: true}, nil
+		return provider.Found{WithoutOutID: []provider.SentSMS{{MinAge: a.rowAge}}, ListsOutIDs: true}, nil
 	}
 	if !ok || a.lag != nil && a.now().Sub(at) < a.lag(i) {
 		return provider.Found{}, nil

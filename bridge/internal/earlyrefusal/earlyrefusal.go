@@ -1,8 +1,6 @@
 // Package earlyrefusal reports the HTTP requests that are refused before they become messages, for
 // example because of their size or their path. Many callers show the answer to nobody. Package
 // session reports failed logins itself.
-//
-// The handler and its guard both refuse such requests, so the Recorder travels in the context.
 package earlyrefusal
 
 import (
@@ -10,7 +8,6 @@ import (
 	"fmt"
 	"log/slog"
 	"net"
-	"net/http"
 	"sync"
 	"time"
 
@@ -28,7 +25,7 @@ type Refusal struct {
 	Routine bool
 }
 
-// A Recorder writes refusals to their account and to the log.
+// A Recorder writes refusals to their account and to the log. A nil Recorder does nothing.
 type Recorder struct {
 	HasAccount func(systemID string) bool
 	Tally      *refusal.Tally
@@ -40,20 +37,10 @@ type Recorder struct {
 
 type logKey struct{ account, reason string }
 
-type contextKey struct{}
-
-// Wrap makes [Record] work for the requests of next. Elsewhere it does nothing.
-func (rec *Recorder) Wrap(next http.Handler) http.Handler {
-	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		next.ServeHTTP(w, r.WithContext(context.WithValue(r.Context(), contextKey{}, rec)))
-	})
-}
-
 // Record counts a refusal for its account, and logs it. Without a known account, it only logs the
 // refusal, and ignores a routine one.
-func Record(ctx context.Context, r Refusal) {
-	rec, ok := ctx.Value(contextKey{}).(*Recorder)
-	if !ok {
+func (rec *Recorder) Record(ctx context.Context, r Refusal) {
+	if rec == nil {
 		return
 	}
 	known := rec.HasAccount(r.Account)

@@ -9,7 +9,6 @@ import (
 	"sync"
 	"time"
 
-	"smppbridge/bridge/internal/fault"
 	"smppbridge/bridge/provider"
 	"smppbridge/store"
 )
@@ -148,7 +147,7 @@ func (m *Monitor) Send(ctx context.Context, c provider.Call) provider.Answer {
 		case a.Outage && !a.Declined:
 			h.failing, h.failedAt = true, m.steady()
 			// If the phone causes an internal error, its queries may fail too.
-			if !h.worked || !errors.Is(a.Cause, fault.ErrInternal) {
+			if !h.worked || !a.Internal {
 				h.phone, h.international = c.Recipients[0].Phone, c.Recipients[0].International
 			}
 		case began.Before(h.failedAt): // a late answer from before the outage

@@ -14,7 +14,6 @@ import (
 
 	"smppbridge/bridge/aliyun"
 	"smppbridge/bridge/aliyunintl"
-	"smppbridge/bridge/internal/fault"
 	"smppbridge/bridge/internal/liveness"
 	"smppbridge/bridge/provider"
 	"smppbridge/bridge/tencent"
@@ -147,7 +146,7 @@ func TestPingAvoidsThePhoneOfAnInternalError(t *testing.T) {
 	bad := provider.Call{Route: "r", Recipients: []provider.Recipient{{International: "8613977000000"}}}
 	sender := fakeSender{answer: func(c provider.Call) provider.Answer {
 		if c.Recipients[0].International == bad.Recipients[0].International {
-			return provider.Answer{Kind: store.OutcomeUncertain, Outage: true, Cause: fault.ErrInternal}
+			return provider.Answer{Kind: store.OutcomeUncertain, Outage: true, Internal: true}
 		}
 		return provider.Answer{Kind: store.OutcomeAccepted}
 	}}

@@ -83,7 +83,6 @@ func (c *Counts) addPastResult(account string, r result) {
 	a.keepPhone(r)
 	if r.fate == delivered {
 		a.endRow(r)
-		a.messages.add(false, 0, latestMessages)
 	}
 }
 

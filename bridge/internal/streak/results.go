@@ -31,10 +31,6 @@ type results struct {
 	failures minutes
 	losses   minutes // failures and expiries
 	proof    proof
-
-	// These go by the order of the reports. Only the alert rules of older releases read them.
-	messages window
-	failed   distinct
 }
 
 // A proof collects the deliveries after the last failure. One must be at the carrier that has failed,
@@ -71,7 +67,6 @@ func (a *account) addResult(r result) {
 	if r.fate == recipientError {
 		return
 	}
-	a.failed.add(r.phone, r.endedAt)
 	a.losses.addLoss(r)
 	if r.fate != expired {
 		a.addFailure(r)
@@ -87,7 +82,6 @@ func (a *account) endRow(r result) {
 func (a *account) addDelivery(r result) {
 	a.endRow(r)
 	a.firstLosses.forget(r.phone)
-	a.messages.add(false, 0, latestMessages)
 	if r.sentAt > a.lastLost {
 		a.lastSuccess[lost] = r.endedAt
 		a.losses.provenAt = r.sentAt
@@ -95,8 +89,6 @@ func (a *account) addDelivery(r result) {
 	if a.proof.add(r) {
 		a.lastSuccess[newMessage] = r.endedAt
 		a.failures.provenAt = r.sentAt
-		a.lastSuccess[message] = r.endedAt
-		a.messages.failed = nil
 	}
 }
 
@@ -116,8 +108,6 @@ func (p *proof) add(r result) bool {
 }
 
 func (a *account) addFailure(r result) {
-	a.messages.add(true, 0, latestMessages)
-	a.lastFailure[message] = r.endedAt
 	outageGoesOn := a.failures.addLoss(r)
 	// A phone that keeps failing alone must not hold off the success.
 	if r.phone == a.proof.phone && len(a.row) < seriousLosses {
@@ -227,7 +217,6 @@ func (r *results) failedPhones() (n int) {
 
 // countResults returns the counts of the kinds that are about final states.
 func (r *results) countResults(now int64) (counts [kinds]int) {
-	counts[message] = len(r.messages.failed)
 	counts[newMessage] = r.failures.judge(now)
 	counts[rowPhones] = r.phonesInRow()
 	counts[phone] = r.failedPhones()

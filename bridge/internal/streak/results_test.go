@@ -102,7 +102,6 @@ func TestPastCalls(t *testing.T) {
 		{"snapshot-of-batch " + times("late-raw ", 11), losses, "new_message=11"},
 		{"snapshot-of-batch " + times("late-off ", 10), losses, ""},
 		{"snapshot-of-batch " + times("late-delivered ", 50), "last_success|template_event", ""},
-		{"snapshot-of-batch " + times("late-raw "+times("late-delivered ", 30), 10), "recent_failures message$", "message=3"},
 		{"snapshot-of-phones-off 5m delivered", "last_success.* phone", ""},
 		{"blocked template snapshot", "recent_failures|template_event", ""},
 		{"sent snapshot 5m 5m 5m 5m", "missing|unreported", "missing=0 =0"},

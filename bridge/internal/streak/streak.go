@@ -40,7 +40,6 @@ const (
 	newSubmit              // like Submit, without the messages that were first refused before that success
 	overload               // like newSubmit, for the cause Overload
 	fullWindow             // like overload, only for the account's own window
-	message                // failures among the latest reported messages
 	newMessage             // failed phones in the worst period with a new failure
 	messageRow             // losses since the last delivery, if one is a failure
 	lost                   // like newMessage, if expiries add to it; one delivery is a success
@@ -55,7 +54,7 @@ const (
 
 var kindNames = [kinds]string{
 	"submit", "login", "any_login", "new_address", "new_submit", "overload", "window",
-	"message", "new_message", "message_row", "lost", "lost_row", "row_phones", "send", "phone", "text", "long_text",
+	"new_message", "message_row", "lost", "lost_row", "row_phones", "send", "phone", "text", "long_text",
 }
 
 const (
@@ -100,7 +99,7 @@ type Counts struct {
 type account struct {
 	mu                       sync.Mutex // guards all fields
 	lastFailure, lastSuccess [kinds]int64
-	refusals                 [message][]int64 // the time of each refusal
+	refusals                 [newMessage][]int64 // the time of each refusal
 	barred                   barredLogins
 	submits
 	results
@@ -126,7 +125,7 @@ func New(node *state.Node) *Counts {
 		reports: reports{sample: map[int32]map[Hash]phoneEvents{}}, templates: templates{byCode: map[string]templateCalls{}},
 		failures: desc("recent_failures", "By kind: this node's refusals since the last success, up to 100 (submit, login, any_login, new_address); "+
 			"refused texts among its last 200 submits (text) and 100 joined texts (long_text); "+
-			"failures among the cluster's last 100 messages (message) and 12 phones (phone). "+
+			"failures among the cluster's last 12 phones (phone). "+
 			"new_submit omits the messages that were first refused before that success. "+
 			"new_message has the failed phones of one minute's calls, widened backwards to 100 results, if they are over 5%, for 5 minutes after a failure. "+
 			"lost is the same, if expiries in the bridge add to it. message_row has the lost messages that were sent after the last delivered one; "+
@@ -137,7 +136,7 @@ func New(node *state.Node) *Counts {
 		lastFailure: desc("last_failure_timestamp_seconds", "Time of the latest of the recent failures."),
 		lastSuccess: desc("last_success_timestamp_seconds", "Time of the latest success that ends recent failures, or of an accepted call (send). Absent after an hour."),
 		distinct: desc("distinct_failures", "Different failures of the last 5 minutes, up to 100: pairs of phone and text that this node refused "+
-			"(invalid, overload), and the cluster's failed phones without the recipients' own errors (message). Absent after 15 minutes."),
+			"(invalid, overload). Absent after 15 minutes."),
 		failedPhones: labelled("route_failed_phones", "Different phones in this node's retried or uncertain calls of the last 5 minutes, "+
 			"up to 100. A call has one phone. Absent after 15 minutes.", "route"),
 		failedCalls: labelled("route_failed_calls", "Throttled calls, calls whose messages the route gave up, and calls without a usable answer since the last one that the API accepted or rejected, "+
@@ -289,7 +288,7 @@ func (c *Counts) metricsOf(name string) (list []prometheus.Metric) {
 			add(c.lastSuccess, float64(a.lastSuccess[k])/1000)
 		}
 	}
-	for kind, d := range map[string]distinct{"invalid": a.invalid, "overload": a.overload, "message": a.failed} {
+	for kind, d := range map[string]distinct{"invalid": a.invalid, "overload": a.overload} {
 		if count, shown := d.count(now.UnixMilli()); shown {
 			list = append(list, gauge(c.distinct, count, name, kind))
 		}

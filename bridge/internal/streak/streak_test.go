@@ -29,12 +29,7 @@ func TestCounts(t *testing.T) {
 		{times("same-off ", 20), "phone=1"},
 		{times("delivered ", 12) + times("late-off ", 20), ""},
 		{"expired unknown template", ""},
-		{"blocked " + times("delivered ", 49), "message=1"},
-		{"blocked " + times("delivered ", 50), ""},
-		{times("blocked "+times("delivered ", 19), 10), "message=5"},
 		{"refused removed", ""},
-		{"blocked " + times("other-carrier ", 50), "message=1"},
-		{"blocked " + times("other-carrier ", 50) + "delivered", ""},
 		{times("text text accepted ", 2), ""},
 		{times("text text accepted ", 3), "text=6"},
 		{times("accepted text ", 3) + times("accepted ", 99), "text=3"},
@@ -76,10 +71,9 @@ func TestRepeats(t *testing.T) {
 		{"accepted window window window", "failures window", ""},
 		{"accepted window window window 5m", "failures window", "window=3"},
 
-		{times("same-blocked delivered ", 10), "failures .*message$", "message=1 message=10 new_message=1"},
+		{times("same-blocked delivered ", 10), "failures .*message$", "new_message=1"},
 		{times("same-blocked other-blocked ", 100) + "blocked", "failures new_message", "new_message=3"},
 		{"blocked " + times("same-blocked other-blocked ", 100), "failures new_message", "new_message=3"},
-		{"expired unsent off unknown template delivered", "distinct", "message=1"},
 	} {
 		expect(t, test.history, test.series, test.want)
 	}

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"smppbridge/bridge/aliyun/aliyunsim"
+	"smppbridge/bridge/state"
 )
 
 // This simulator uses the fault kinds of package aliyunsim, in three groups. An API call gets
@@ -95,7 +96,7 @@ func (s *Server) answer(ctx context.Context, w http.ResponseWriter, c *call) {
 	latency, f := s.chooseFault(latencyFaults, c.action, phones), s.chooseFault(answerFaults, c.action, phones)
 	s.mu.Unlock()
 	// A client disconnect ends this sleep early, but does not cancel the API call.
-	sleep(ctx, latency.delay)
+	state.Sleep(ctx, latency.delay)
 	response := object{}
 	if f.executes() {
 		s.mu.Lock()
@@ -149,7 +150,7 @@ func (f *chosenFault) write(ctx context.Context, w http.ResponseWriter, body []b
 		f.disconnect(w)
 		return
 	case aliyunsim.FaultHang:
-		sleep(ctx, f.delay)
+		state.Sleep(ctx, f.delay)
 	case aliyunsim.FaultRedirect:
 		w.Header().Set("Location", "/login")
 		status, body = http.StatusFound, nil
@@ -181,7 +182,7 @@ func (f *chosenFault) write(ctx context.Context, w http.ResponseWriter, body []b
 
 func (f *chosenFault) flushAndWait(ctx context.Context, w http.ResponseWriter) {
 	_ = http.NewResponseController(w).Flush()
-	sleep(ctx, f.delay)
+	state.Sleep(ctx, f.delay)
 }
 
 func (f *chosenFault) disconnect(w http.ResponseWriter) {

@@ -12,6 +12,7 @@ import (
 
 	"smppbridge/bridge/aliyun/aliyunsim"
 	"smppbridge/bridge/internal/forgetful"
+	"smppbridge/bridge/state"
 )
 
 // Config describes the simulated Tencent Cloud account.
@@ -110,7 +111,7 @@ func (s *Server) Run(ctx context.Context, ln net.Listener) error {
 	server := &http.Server{Handler: s.handler(), ReadHeaderTimeout: time.Minute, BaseContext: func(net.Listener) context.Context { return ctx }}
 	forgetful.Install(server, s.cfg.ForgetAfter, (&chosenFault{Fault: aliyunsim.Fault{Kind: aliyunsim.FaultReset}}).disconnect)
 	wg.Go(func() {
-		for sleep(ctx, pushInterval) {
+		for state.Sleep(ctx, pushInterval) {
 			s.pushDue(ctx)
 		}
 		_ = server.Close()
@@ -150,14 +151,4 @@ func withJSONBody[T any](handle func(T) error) http.HandlerFunc {
 func encode(value any) []byte {
 	data, _ := json.Marshal(value) // The simulator's values can always be encoded.
 	return append(data, '\n')
-}
-
-// sleep waits for d. It returns false if ctx ends first.
-func sleep(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-ctx.Done():
-		return false
-	case <-time.After(d):
-		return true
-	}
 }

@@ -31,8 +31,6 @@ var messageAlerts = []*Alert{{
 	Cure: SeeFailed,
 	Ends: WithSuccess, Symptom: "TemplateDeliversLess", Figure: Delivered,
 	Conditions: []*Condition{{
-		Retired: true, Test: ShareAbove, Limit: 0.05, AtLeast: 3, Streak: streakOf("new_message"),
-	}, {
 		Variant: "latest",
 		Value:   recentFailures("new_message"), AtLeast: 10, Streak: streakOf("new_message"), Extent: many,
 	}, {

@@ -25,7 +25,7 @@ var templateAlerts = []*Alert{{
 	Cure: SeeTemplates,
 	Ends: WithSuccess, Streak: templateCalls, Symptom: "MessagesWait", Effect: StopsTemplate, Figure: Delivered,
 	Conditions: []*Condition{{
-		// This is a special case of the next condition, which stays whole for members of older releases.
+		// This is a special case of the next condition.
 		Variant: "signature",
 		Value:   increase("bridge_template_results_total", 5, with("error", errcode.Signature)), Next: "TemplateBlocked.signature",
 	}, {

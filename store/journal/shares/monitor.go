@@ -18,6 +18,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"smppbridge/bridge/state"
 	"smppbridge/store/journal"
 )
 
@@ -53,9 +54,7 @@ func (m *Monitor) Run(ctx context.Context) error {
 		if err := m.update(ctx, time.Now()); err != nil && ctx.Err() == nil {
 			m.log.WarnContext(ctx, "delivered shares are incomplete", "err", err)
 		}
-		select {
-		case <-time.After(interval):
-		case <-ctx.Done():
+		if !state.Sleep(ctx, interval) {
 			return nil
 		}
 	}

@@ -173,10 +173,9 @@ func (fs *Findings) wording(d *drafts.Draft) {
 	if d.International {
 		purpose = template.ForAbroad
 	}
-	findings, causes := set.LintCauses(onlyCode, purpose)
-	for i, f := range findings {
+	for _, f := range set.Lint(onlyCode, purpose) {
 		if !slices.ContainsFunc(*fs, func(known Finding) bool { return known.Text == f.Text }) {
-			fs.add(f.Warning, causes[i])
+			fs.add(f.Warning, f.Cause)
 		}
 	}
 }

@@ -5,7 +5,6 @@ import (
 	"reflect"
 	"slices"
 	"strconv"
-	"strings"
 
 	"go.yaml.in/yaml/v3"
 
@@ -25,8 +24,7 @@ var (
 	errHeld   = textfile.Errorf("remove the key, or give up the way back: remove cluster.hold_version and restart that node")
 )
 
-// A policyKey is a key whose field has the tag "since", or whose value older programs reject. The
-// zero value is no key.
+// A policyKey is a key whose field has the tag "since". The zero value is no key.
 type policyKey struct {
 	section reflect.Type
 	name    string // with the sections of its entry, such as receipt.id
@@ -48,22 +46,9 @@ func addedKey(inForce, next []byte, clusterVersion uint64) (added policyKey) {
 	return added
 }
 
-// apiPathVersion is the first cluster version that allows a dialect's path below /api/.
-const apiPathVersion = 11
-
 func keysOf(doc []byte) []policyKey {
 	root := policytext.Root(policytext.Text(doc))
-	keys := appendKeys(nil, root, reflect.TypeFor[configs.Policy](), "")
-	dialects := policytext.Field(root, "dialects")
-	if dialects != nil && slices.ContainsFunc(dialects.Content, hasAPIPath) {
-		keys = append(keys, policyKey{section: reflect.TypeFor[configs.Dialect](), name: "path=/api/...", since: apiPathVersion})
-	}
-	return keys
-}
-
-func hasAPIPath(dialect *yaml.Node) bool {
-	path := policytext.Field(dialect, "path")
-	return path != nil && strings.HasPrefix(path.Value, "/api/")
+	return appendKeys(nil, root, reflect.TypeFor[configs.Policy](), "")
 }
 
 // appendKeys appends the further keys below n, which holds a value of the type t. Their names get the prefix.

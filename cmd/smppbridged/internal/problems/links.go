@@ -32,8 +32,7 @@ func (m *Monitor) ownMissingLinks(context.Context, struct{}) ([]missingLinks, er
 	return []missingLinks{own}, nil
 }
 
-// linkFindings asks the members for their missing links. A member that cannot report them, such as
-// one with an older release, counts as connected.
+// linkFindings asks the members for their missing links. A silent member counts as connected.
 func (m *Monitor) linkFindings(ctx context.Context) (list []finding) {
 	ctx, cancel := context.WithTimeout(ctx, answerWithin)
 	defer cancel()

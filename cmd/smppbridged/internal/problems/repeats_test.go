@@ -29,7 +29,7 @@ func TestOneFailureIsNoOutage(t *testing.T) {
 	for _, a := range alerts.All() {
 		for _, c := range a.Conditions {
 			isState := c.Value.Metric == "bridge_route_disconnected"
-			if !a.Serious || c.Retired || isState || slices.Contains(toldAtTheFirst, a.Name) || slices.Contains(toldAtTheFirst, c.ID()) {
+			if !a.Serious || isState || slices.Contains(toldAtTheFirst, a.Name) || slices.Contains(toldAtTheFirst, c.ID()) {
 				continue
 			}
 			if c.AtLeast < 3 || c.Different.Metric == "" && !countsOnce(c.Value) {

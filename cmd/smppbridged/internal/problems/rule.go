@@ -13,7 +13,7 @@ import (
 var metricRules, witnesses = func() (rules, witnesses []*alerts.Condition) {
 	for _, a := range alerts.All() {
 		for _, r := range a.Conditions {
-			if r.Value.Metric != "" || r.Retired {
+			if r.Value.Metric != "" {
 				rules = append(rules, r)
 			}
 			for _, w := range r.Witnesses() {

@@ -2,8 +2,7 @@
 //
 // The texts never enter the Raft log or a backup. The registry has only a record with the account,
 // the expiry and the hash of a file. Each node copies the files that have a valid record, and deletes
-// all others. So a node that was down learns of a deletion from the log. A member of an older release
-// stores the records, and ignores them.
+// all others. So a node that was down learns of a deletion from the log.
 //
 //	read.go    draws the texts from an export
 //	upload.go  the records

@@ -114,7 +114,7 @@ func (s *firstSetup) sayLeftOut(c provider.Catalog, p *configs.Policy) {
 func (s *firstSetup) tryQueues(keys aliyun.Keys, p *configs.Policy) {
 	for i := range p.Queues {
 		ctx, cancel := context.WithTimeout(s.Cmd.Context(), 30*time.Second)
-		if err := doctor.TryQueue(ctx, &p.Queues[i], cli.FixedKeys(keys)); err != nil {
+		if err := doctor.TryQueue(ctx, &p.Queues[i], aliyun.Given(keys)); err != nil {
 			warning := "queue_fails"
 			if doctor.IsOnlyLook(err) {
 				warning = "queue_doubt"

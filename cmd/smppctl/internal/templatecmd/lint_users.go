@@ -19,7 +19,6 @@ type templateUsers struct {
 	accounts     []configs.Account
 	unrestricted []int            // accounts that may use all templates
 	byCode       map[string][]int // restricted accounts that may use each template
-	lists        [][]string       // template codes of each restricted account
 }
 
 func newTemplateUsers(accounts []configs.Account) *templateUsers {
@@ -30,7 +29,6 @@ func newTemplateUsers(accounts []configs.Account) *templateUsers {
 			u.unrestricted = append(u.unrestricted, i)
 			continue
 		}
-		u.lists = append(u.lists, codes)
 		for _, code := range codes {
 			u.byCode[code] = append(u.byCode[code], i)
 		}

@@ -125,7 +125,7 @@ func (f *apiFlags) readKey(cmd *cobra.Command) (aliyun.Credentials, error) {
 		}
 	}
 	keys, err := aliyun.ParseKeys(content)
-	return cli.FixedKeys(keys), err
+	return aliyun.Given(keys), err
 }
 
 func (f *filingFlags) run(cmd *cobra.Command, args []string) (err error) {

@@ -55,7 +55,7 @@ func TestConsoleKeepsTextsAndSendsThem(t *testing.T) {
 		c.Browse(200, texts).Shows("The sample has 12 messages")
 		_, metrics := s.Admin(http.MethodGet, "/metrics")
 		Want(t, "they count as refused", strings.Contains(metrics, `recent_failures{account="otp",kind="submit"}`), false)
-		Want(t, "they count as failed", strings.Contains(metrics, `recent_failures{account="otp",kind="message"}`), false)
+		Want(t, "they count as failed", strings.Contains(metrics, `recent_failures{account="otp",kind="new_message"}`), false)
 		c.Browse(200, kept).Shows(`data-unsent="12" data-matching="0"`, "no template has this wording")
 
 		added := addShippedTemplate(c)
