@@ -32,6 +32,6 @@ func TestRedeliverIsSafeToRepeat(t *testing.T) {
 		if h.apply(c); len(h.outbox("shop")) != want {
 			t.Errorf("Redeliver %d: receipts in the outbox = %d, want %d", i, len(h.outbox("shop")), want)
 		}
-		h.apply(&Delivered{Account: "shop", Seqs: []uint64{h.status(n).Receipt}})
+		h.apply(&Delivered{brief: true, Account: "shop", Seqs: []uint64{h.status(n).Receipt}})
 	}
 }

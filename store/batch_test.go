@@ -82,7 +82,7 @@ func TestCallIsChargedOnce(t *testing.T) {
 	if late.ID != 0 || late.Limit != -1 || late.Members[0].Limit != 0 || late.Members[0].DueAt != t0+60_000 {
 		t.Fatalf("phone numbers at their limit: beginCall = %+v, want the messages postponed by one minute", late)
 	}
-	h.apply(&Finish{Outcomes: []Outcome{{Attempt: first.ID, Kind: OutcomeRetry, DueAt: h.now}}})
+	h.apply(&Finish{brief: true, Outcomes: []Outcome{{Attempt: first.ID, Kind: OutcomeRetry, DueAt: h.now}}})
 	// The first API call failed, so its messages no longer count against the per-phone limits.
 	if second := h.beginCall(n[0], n[1]); len(granted(second)) != 2 {
 		t.Fatalf("second call = %+v, want both messages granted", second)

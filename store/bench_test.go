@@ -198,7 +198,7 @@ func (l *lifecycleDriver) begin(numbers []Number) []AttemptID {
 }
 
 func (l *lifecycleDriver) finish(ids []AttemptID) {
-	c := &Finish{Outcomes: make([]Outcome, 0, len(ids))}
+	c := &Finish{brief: true, Outcomes: make([]Outcome, 0, len(ids))}
 	for _, id := range ids {
 		c.Outcomes = append(c.Outcomes, Outcome{Attempt: id, Kind: OutcomeAccepted, BizID: fmt.Sprintf("%018d^0", id), DueAt: l.now + 1e8})
 	}
@@ -214,7 +214,7 @@ func (l *lifecycleDriver) report(numbers []Number, ids []AttemptID) {
 }
 
 func (l *lifecycleDriver) delivered(n int) {
-	c := &Delivered{Account: "shop"}
+	c := &Delivered{brief: true, Account: "shop"}
 	for range n {
 		l.seq++
 		c.Seqs = append(c.Seqs, l.seq)

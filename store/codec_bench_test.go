@@ -36,7 +36,7 @@ func BenchmarkCodec(b *testing.B) {
 // BenchmarkCodecLife encodes and decodes the commands and results for sending 100 messages.
 func BenchmarkCodecLife(b *testing.B) {
 	const n = 100
-	begin, finish, report, begun := &Begin{}, &Finish{}, &Report{}, &BeginResult{}
+	begin, finish, report, begun := &Begin{}, &Finish{brief: true}, &Report{}, &BeginResult{}
 	for i := range n {
 		m := benchMessage(i)
 		begin.Charges = append(begin.Charges, []Charge{{Key: PhoneKeyPrefix + m.Phone, Amount: 1, Rules: []Rule{

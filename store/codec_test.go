@@ -89,7 +89,7 @@ func TestDecodeIsStrict(t *testing.T) {
 func TestEncodeProducesNoUndecodableEntry(t *testing.T) {
 	long := strings.Repeat("x", maxString+1)
 	for _, c := range []Command{
-		&Finish{Outcomes: []Outcome{{Kind: OutcomeRejected, Err: "123456789", DueAt: -5, BizID: long}}},
+		&Finish{brief: true, Outcomes: []Outcome{{Kind: OutcomeRejected, Err: "123456789", DueAt: -5, BizID: long}}},
 		&Report{Reports: []DeliveryReport{{Err: "123456789", DoneAt: maxTime + 1, Phone: long}}},
 		&Close{Items: []CloseItem{{Err: "123456789"}}},
 		&Accept{Messages: []Submission{{Charges: -1, Message: Message{Account: long, SendAt: -1, Expires: -1, Text: strings.Repeat("x", maxSubmitted+1)}}}},
@@ -114,7 +114,7 @@ func TestEncodeProducesNoUndecodableEntry(t *testing.T) {
 			Charges:  [][]Charge{{{Key: "a"}, {Key: "k"}}, {{Key: "k"}}},
 			Attempts: []BeginAttempt{{Charges: 0, Members: []BeginMember{{Charges: -1}, {Charges: 1}}}},
 		},
-		"outcome without kind": &Finish{Outcomes: []Outcome{{}}},
+		"outcome without kind": &Finish{brief: true, Outcomes: []Outcome{{}}},
 	} {
 		func() {
 			defer func() {

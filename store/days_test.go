@@ -205,7 +205,7 @@ func TestHashSeesDays(t *testing.T) {
 				dayKey: dayKey{day: 20513, route: "main", template: "SMS_1"}, DayCount: DayCount{Day: "20260301", Route: "main", Template: "SMS_1", Sent: 1},
 			}
 		}
-		finish := Entry{Index: h.index + 1, Term: 1, Command: Encode(h.now, &Finish{Outcomes: []Outcome{{Attempt: id, Kind: OutcomeAccepted, BizID: "b"}}})}
+		finish := Entry{Index: h.index + 1, Term: 1, Command: Encode(h.now, &Finish{brief: true, Outcomes: []Outcome{{Attempt: id, Kind: OutcomeAccepted, BizID: "b"}}})}
 		mark := Entry{Index: h.index + 2, Term: 1, Command: Encode(h.now, &Mark{})}
 		batches := [][]Entry{{finish, mark}}
 		if i == 1 {

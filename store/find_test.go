@@ -92,7 +92,7 @@ func TestByMessageID(t *testing.T) {
 		t.Fatalf("after the wraparound, the account shop got the message number %d, want 1<<32 + 5", mine)
 	}
 	h.reject(3)
-	h.apply(&Delivered{Account: "shop", Seqs: []uint64{1}})
+	h.apply(&Delivered{brief: true, Account: "shop", Seqs: []uint64{1}})
 	h.now += 10
 	h.apply(&Purge{Before: h.now})
 	tests := []struct {
@@ -122,7 +122,7 @@ func TestByMessageID(t *testing.T) {
 	for _, n := range first {
 		h.reject(n)
 	}
-	h.apply(&Delivered{Account: "shop", Seqs: []uint64{2, 3}})
+	h.apply(&Delivered{brief: true, Account: "shop", Seqs: []uint64{2, 3}})
 	h.now += 10
 	h.apply(&Purge{Before: h.now}) // this leaves message 4 as the oldest
 	if got, err := h.ByMessageID("shop", ShapeHex8, "00000003"); err != nil || got != 3 {

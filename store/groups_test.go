@@ -96,7 +96,7 @@ func TestGroupOutlivesItsHead(t *testing.T) {
 	n := h.accept(multi("1", "2", "3", "4")...)
 	h.reject(n[0])
 	h.reject(n[2])
-	h.apply(&Delivered{Account: "shop", Seqs: []uint64{1, 2}})
+	h.apply(&Delivered{brief: true, Account: "shop", Seqs: []uint64{1, 2}})
 	h.now += 10
 	purge := func(want int) {
 		t.Helper()
@@ -111,9 +111,9 @@ func TestGroupOutlivesItsHead(t *testing.T) {
 	if r := h.outbox("shop")[0]; r.Number != n[0] || r.Dest.Addr != "4" {
 		t.Errorf("receipt = %+v, want the number of the group's first message and destination 4", r)
 	}
-	h.apply(&Delivered{Account: "shop", Seqs: []uint64{3}})
+	h.apply(&Delivered{brief: true, Account: "shop", Seqs: []uint64{3}})
 	h.reject(n[1])
-	h.apply(&Delivered{Account: "shop", Seqs: []uint64{4}})
+	h.apply(&Delivered{brief: true, Account: "shop", Seqs: []uint64{4}})
 	h.now += 10
 	purge(2)
 	h.wantGroup(n[0])

@@ -72,7 +72,7 @@ func TestLifeOfAMessage(t *testing.T) {
 	if box[0] != want {
 		t.Errorf("receipt:\n got %+v\nwant %+v", box[0], want)
 	}
-	if got := h.apply(&Delivered{Account: "shop", Seqs: []uint64{1, 1, 99}}).(*DeliveredResult).Applied; got != 1 {
+	if got := h.apply(&Delivered{brief: true, Account: "shop", Seqs: []uint64{1, 1, 99}}).(*DeliveredResult).Applied; got != 1 {
 		t.Errorf("DeliveredResult.Applied = %d, want 1", got)
 	}
 	if box := h.outbox("shop"); len(box) != 0 || len(h.OutboxAccounts()) != 0 {

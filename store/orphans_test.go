@@ -50,7 +50,7 @@ func TestOrphansAnswered(t *testing.T) {
 		t.Errorf("before the API call: OrphansAnswered = %q, want none", got)
 	}
 	attempt := h.begin(n).ID
-	h.apply(&Finish{Outcomes: []Outcome{{Attempt: attempt, Kind: OutcomeAccepted, BizID: "biz^1", DueAt: h.now + 1000}}})
+	h.apply(&Finish{brief: true, Outcomes: []Outcome{{Attempt: attempt, Kind: OutcomeAccepted, BizID: "biz^1", DueAt: h.now + 1000}}})
 	if got := h.OrphansAnswered(); !slices.Equal(got, []string{"biz^1"}) {
 		t.Errorf("after the API call: OrphansAnswered = %q, want biz^1", got)
 	}

@@ -180,7 +180,7 @@ func (c *sceneCluster) send(s *scene, reportAfter int64) {
 		member := BeginMember{Number: it.Number, Revision: it.Status.Revision, Phone: it.Message.Phone, Charges: -1}
 		attempt := BeginAttempt{Route: "main", CallBy: t0 + c.now + 30_000, Charges: -1, Members: []BeginMember{member}}
 		id := c.commit(&Begin{Attempts: []BeginAttempt{attempt}}).(*BeginResult).Attempts[0].ID
-		c.commit(&Finish{Outcomes: []Outcome{{Attempt: id, Kind: OutcomeAccepted}}})
+		c.commit(&Finish{brief: true, Outcomes: []Outcome{{Attempt: id, Kind: OutcomeAccepted}}})
 		report := DeliveryReport{Number: it.Number, Attempt: id, Ending: EndDelivered, Err: "000"}
 		c.after(reportAfter, func() { c.commit(&Report{Reports: []DeliveryReport{report}}) })
 	}

@@ -61,7 +61,7 @@ func TestIdInUseIsNotGiven(t *testing.T) {
 		for _, n := range []Number{2, 6} {
 			h.reject(n)
 		}
-		h.apply(&Delivered{Account: "shop", Seqs: []uint64{1, 2}})
+		h.apply(&Delivered{brief: true, Account: "shop", Seqs: []uint64{1, 2}})
 		h.now += 10
 		// This deletes messages 2 and 6. The message_id 6 stays in use, because message 7
 		// shares it.

@@ -185,7 +185,7 @@ func TestPurge(t *testing.T) {
 	if _, err := h.Attempt(1); !errors.Is(err, ErrNotFound) {
 		t.Errorf("Attempt of a purged message = %v, want ErrNotFound", err)
 	}
-	h.apply(&Delivered{Account: "shop", Seqs: []uint64{1}})
+	h.apply(&Delivered{brief: true, Account: "shop", Seqs: []uint64{1}})
 	if r := purge(t0+1001, 1); r.Messages != 1 || !r.More {
 		t.Errorf("first Purge with limit 1 = %+v, want Messages = 1 and More = true", r)
 	}

@@ -295,7 +295,7 @@ func TestRowsWithoutOutID(t *testing.T) {
 		got, err := c.Find(t.Context(), "main", "sb-1-77", testPhone, begun)
 		unnamed := 0
 		if got.MayBeListed() {
-			unnamed = lengot.WithoutOutID
+			unnamed = len(got.WithoutOutID)
 		}
 		if err != nil || unnamed != tt.unnamed {
 			t.Errorf("%s: Find has %d rows without an OutId (%v), want %d", tt.name, unnamed, err, tt.unnamed)

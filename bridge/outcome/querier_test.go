@@ -31,7 +31,9 @@ func newCallRig(t *testing.T, now time.Time, q provider.Querier) callRig {
 	t.Cleanup(func() { _ = st.Close() })
 	clock := func() time.Time { return now }
 	node := state.NewNode(state.Options{Store: st, Cluster: &statetest.Cluster{Store: st}, Now: clock, Steady: clock})
-	return callRig{NewOutcomes(Options{Node: node, Retention: time.Hour, QuerierOf: func(string) provider.Querier { return q }}), t}
+	r := callRig{NewOutcomes(Options{Node: node, Retention: time.Hour, QuerierOf: func(string) provider.Querier { return q }}), t}
+	r.apply(&store.Raise{Version: store.Version})
+	return r
 }
 
 func (r callRig) apply(c store.Command) store.Result {
