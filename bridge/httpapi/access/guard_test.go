@@ -55,7 +55,7 @@ func newGuardIn(t testing.TB, insecure bool, reg prometheus.Registerer) *Guard {
 		t.Fatal(err)
 	}
 	cfg := configs.API{Insecure: insecure, Proxy: configs.HTTPProxy{From: []string{"198.51.100.0/24"}}}
-	return NewGuard(node, session.NewRegistry(node, current, smpp.Options{}, reg), cfg, reg)
+	return NewGuard(node, session.NewRegistry(node, current, smpp.Options{}, reg), nil, cfg, reg)
 }
 
 // request returns a GET request. The argument "login" has the form "account:password". The
