@@ -90,6 +90,7 @@ const resendCodes = "on_uncertain: resend, resend_after: 20s"
 
 func TestResendNeedsTwoAnsweredQueries(t *testing.T) {
 	onNetwork(t, resendCodes, []provider.Answer{answerLost}, func(t *testing.T, r *rig, e *esme) {
+		r.expectPushes("first")
 		var answered atomic.Int64
 		back := time.Now().Add(22 * time.Second)
 		r.api.find = func(string) (provider.Found, error) {
@@ -183,6 +184,7 @@ func TestSecondWayAsksFirst(t *testing.T) {
 		second int
 	}{{foundArrived, 0}, {provider.Found{Known: true}, 1}} {
 		inSecondWay(t, func(t *testing.T, r *rig, e *esme) {
+			r.expectPushes("first")
 			r.api.find = func(string) (provider.Found, error) { return tt.found, nil }
 			e.accepted("码1234")
 			pass(15 * time.Second) // Another account's second_way is shorter.

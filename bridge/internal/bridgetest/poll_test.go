@@ -425,3 +425,12 @@ func TestAskEarlyTakesWhatIsLeft(t *testing.T) {
 		}
 	}, "qps: 1000}\n  - {name: slow", "qps: 1000, query_qps: 2}\n  - {name: slow")
 }
+
+// expectPushes records that a route has got a pushed report, so that its messages get no early queries.
+func (r *rig) expectPushes(route string) {
+	r.t.Helper()
+	record := store.PutItem{Space: "reports", Key: route, Value: []byte("pushed")}
+	if _, err := r.node.Apply(&store.Put{Items: []store.PutItem{record}}); err != nil {
+		r.t.Fatal(err)
+	}
+}
