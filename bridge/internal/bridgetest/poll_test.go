@@ -158,10 +158,11 @@ func TestPollSchedule(t *testing.T) {
 	})
 }
 
-// TestPollIsNotEarly checks that a message is first polled two minutes after it was sent. The
-// ESME gets the result of the poll in a receipt.
+// TestPollIsNotEarly checks that a message is first polled two minutes after it was sent, if its
+// route gets pushed reports. The ESME gets the result of the poll in a receipt.
 func TestPollIsNotEarly(t *testing.T) {
 	inPolls(t, func(t *testing.T, r *rig, a *detailsAPI) {
+		r.expectPushes("main")
 		n := r.bind("any", smpp.Transmitter).accepted("hello")
 		pass(time.Second)
 		a.end(0)

@@ -113,19 +113,6 @@ func TestPhonesLackAReportUntilOneIsPolled(t *testing.T) {
 	})
 }
 
-func TestFailuresBeforeACallCountByPhone(t *testing.T) {
-	inRig(t, func(t *testing.T, r *rig) {
-		e := r.bind("any", smpp.Transmitter)
-		for reference, n := range []int{1, 1, 1, 2} {
-			e.accepted("the second part never comes", sar(uint16(1+reference), 2, 1), phoneOf(n))
-		}
-		for r.metric("results_total", "state=failed") < 4 {
-			r.skim(time.Minute)
-		}
-		wantValue(t, "failed phones", r.metric("distinct_failures", "kind=message"), 2)
-	})
-}
-
 func TestExpiredReceiptsOfARemovedAccountAreNotCounted(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		bindWithProviders(r).accepted("bye Li", func(m *smpp.SubmitSM) { m.DestinationAddr, m.RegisteredDelivery = "+447700900123", 1 })

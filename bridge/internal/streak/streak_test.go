@@ -41,7 +41,7 @@ func TestCounts(t *testing.T) {
 		{"long " + times("accepted delivered ", 200), "long_text=1"},
 		{"long delivered 50-long", ""},
 	} {
-		expect(t, test.history, `^recent_failures (submit|message|phone|text|long_text)$`, test.want)
+		expect(t, test.history, `^recent_failures (submit|phone|text|long_text)$`, test.want)
 	}
 }
 
