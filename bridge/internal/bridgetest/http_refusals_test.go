@@ -108,7 +108,7 @@ func TestEarlyHTTPRefusalsAreRecorded(t *testing.T) {
 				pass(time.Second)
 				guard := bridge.NewHTTPGuard(r.Bridge, configs.API{})
 				handler := bridge.NewHTTPHandler(r.Bridge, httpapi.Config{Authenticate: guard.Authenticate})
-				for _, pause := range []time.Duration{0, 0, time.Minute} {
+				for i, pause := range []time.Duration{0, 0, time.Minute} {
 					pass(pause)
 					method, target, _ := strings.Cut(tt.line, " ")
 					w, q := httptest.NewRecorder(), httptest.NewRequest(method, target, strings.NewReader(tt.body))
@@ -119,8 +119,8 @@ func TestEarlyHTTPRefusalsAreRecorded(t *testing.T) {
 					if tt.change != nil {
 						tt.change(q)
 					}
-					if tt.windowFull {
-						_, _ = guard.Authenticate(q, nil) // The first call takes the only place.
+					if tt.windowFull && i == 0 {
+						_, _ = guard.Authenticate(q, nil) // This call takes the only place.
 					}
 					handler.ServeHTTP(w, q)
 					wantValue(t, "status", w.Code, tt.status)
