@@ -1,6 +1,7 @@
 package aliyun
 
 import (
+	"errors"
 	"os"
 	"strings"
 	"testing"
@@ -9,6 +10,8 @@ import (
 	"golang.org/x/text/encoding"
 	"golang.org/x/text/encoding/simplifiedchinese"
 	"golang.org/x/text/encoding/unicode"
+
+	"smppbridge/configs/textfile"
 )
 
 const commentedProfile = "[default] # 生产\ntype = access_key ; 长期\naccess_key_id = LTAI1 # 甲\naccess_key_secret = 's#1' # 乙\n"
@@ -110,4 +113,21 @@ func TestKeyFileIsReadAgainAfterAnError(t *testing.T) {
 	write("id\nsecret")
 	now = now.Add(recheckKeyFile)
 	wantKeys(t, f, "id", "secret", "")
+}
+
+func TestKeyFileWithExcelsSeparatorLine(t *testing.T) {
+	want, _ := ParseKeys([]byte("LTAI1\nhidden\n"))
+	for _, comma := range []string{",", ";", "\t", "|"} {
+		file := strings.ReplaceAll("\uFEFFsep=,\r\nAccessKey ID,AccessKey Secret\r\nLTAI1,hidden\r\n", ",", comma)
+		if got, err := ParseKeys([]byte(file)); err != nil || !got.Equal(want) {
+			t.Errorf("ParseKeys(%q): %v, or another key", file, err)
+		}
+	}
+}
+
+func TestKeyFileInUTF16WithoutBOM(t *testing.T) {
+	file, _ := unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM).NewEncoder().Bytes([]byte("AccessKey ID,AccessKey Secret\r\nLTAI1,hidden\r\n"))
+	if _, err := ParseKeys(file); !errors.Is(err, textfile.ErrNoBOM) {
+		t.Errorf("error = %v, want %v", err, textfile.ErrNoBOM)
+	}
 }

@@ -1,6 +1,7 @@
 package tencent
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strings"
@@ -62,7 +63,8 @@ func readKey(path string) (key, error) {
 // parseKey parses a key file. Each line holds either a name and a value, or only a value.
 // Values without names must be in this order: ID, secret, token.
 func parseKey(text string) (key, error) {
-	lines := expandCSV(slices.DeleteFunc(credfile.Lines(credfile.Folded(text)), credfile.Line.IsComment))
+	declared, text := textfile.CutSeparatorLine(credfile.Folded(text))
+	lines := expandCSV(slices.DeleteFunc(credfile.Lines(text), credfile.Line.IsComment), declared)
 	named := slices.ContainsFunc(lines, func(l credfile.Line) bool { return keyPartIndex(l.Name) >= 0 })
 	var parts [3]string
 	for i, line := range lines {
@@ -89,11 +91,12 @@ func keyPartIndex(name string) int {
 }
 
 // expandCSV converts a CSV header and one row to named values. It returns other input unchanged.
-func expandCSV(lines []credfile.Line) []credfile.Line {
+func expandCSV(lines []credfile.Line, declared rune) []credfile.Line {
 	if len(lines) != 2 || lines[0].Name != "" {
 		return lines
 	}
-	names, values := strings.Split(lines[0].Text, ","), strings.Split(lines[1].Text, ",")
+	comma := string(cmp.Or(declared, ','))
+	names, values := strings.Split(lines[0].Text, comma), strings.Split(lines[1].Text, comma)
 	if len(names) < 2 || len(names) != len(values) {
 		return lines
 	}

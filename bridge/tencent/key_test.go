@@ -41,3 +41,8 @@ func TestKeyFileIsReloaded(t *testing.T) {
 		want(t, "key ID", k.id, "new")
 	})
 }
+
+func TestKeyFileWithExcelsSeparatorLine(t *testing.T) {
+	k, err := parseKey("\uFEFFsep=;\r\nSecretId;SecretKey\r\nAKID1;hidden\r\n")
+	want(t, "the key", []any{k, err}, []any{key{id: "AKID1", secret: "hidden"}, nil})
+}

@@ -75,6 +75,9 @@ func ParseRobot(content string) (r Robot, err error) {
 	if len(content) > maxRobotFile {
 		return r, textfile.Errorf("the robot's URL and secret are longer than %d bytes", maxRobotFile)
 	}
+	if textfile.LacksBOM(content) {
+		return r, textfile.ErrNoBOM
+	}
 	lines := strings.Fields(credfile.Folded(content))
 	if len(lines) == 0 || len(lines) > 2 {
 		return r, textfile.Errorf("the first line must be the robot's URL, and only its secret may follow")

@@ -74,6 +74,9 @@ var (
 
 func (doc *document) decode(text string) error {
 	if err := yaml.Unmarshal([]byte(text), &doc.node); err != nil {
+		if i := slices.IndexFunc(strings.Split(text, "\n"), textfile.IsFence); i >= 0 {
+			return textfile.Errorf("line %d: %w", i+1, textfile.ErrFence)
+		}
 		return err
 	}
 	if len(doc.node.Content) == 0 || doc.node.Content[0].Kind != yaml.MappingNode {

@@ -1,6 +1,7 @@
 package export
 
 import (
+	"cmp"
 	"encoding/csv"
 	"io"
 	"slices"
@@ -38,38 +39,60 @@ func (r *Reader) findDelimiter() (delimiter rune, certain bool) {
 	for i := range lines {
 		lines[i], _ = r.Decode(lines[i])
 	}
-	delimiter = noDelimiter
-	for _, d := range "\t;|," {
+	declared := r.declaredDelimiter()
+	certain = declared != 0
+	delimiter = textfile.FindDelimiter(declared, func(d rune) int {
 		rows := r.splitLines(lines, d)
-		width, regular, data := commonWidth(rows), 0, 0
-		if len(rows) > 1 && len(rows[0]) == 1 && isTextHeader(rows[0][0]) && !IsASCII(rows[0][0]) {
+		if d == wideComma {
+			if certain || !r.hasWideHeader(rows) {
+				return 0
+			}
 			certain = true
+			return proven
 		}
-		for i, row := range rows {
-			if len(row) < 2 {
-				continue
-			}
-			if i <= maxTitles && slices.ContainsFunc(row, isTextHeader) {
-				return d, true
-			}
-			if len(row) == width {
-				regular++
-			}
-			if isDataRow(row) || i > 0 && isSuccessor(row[0], rows[i-1][0]) {
-				data++
-			}
+		hasLoneHeader := len(rows) > 1 && len(rows[0]) == 1 && isTextHeader(rows[0][0]) && !IsASCII(rows[0][0])
+		score := tableScore(rows)
+		certain = certain || hasLoneHeader || score == proven
+		return score
+	})
+	return cmp.Or(delimiter, noDelimiter), certain
+}
+
+// declaredDelimiter returns the delimiter of a first line such as "sep=;", or 0.
+func (r *Reader) declaredDelimiter() rune {
+	delimiter, _ := textfile.CutSeparatorLine(strings.Join(r.headLines(), "\n"))
+	return delimiter
+}
+
+// These scores say how well rows show that their delimiter is right.
+const (
+	plausible = 1 // Most rows have the same width.
+	proven    = 2
+)
+
+func tableScore(rows [][]string) int {
+	width, regular, data := commonWidth(rows), 0, 0
+	for i, row := range rows {
+		if len(row) < 2 {
+			continue
 		}
-		if data*2 > len(rows) {
-			return d, true
+		if i <= maxTitles && slices.ContainsFunc(row, isTextHeader) {
+			return proven
 		}
-		if delimiter == noDelimiter && regular*10 > len(rows)*8 && !isTextHeader(rows[0][0]) {
-			delimiter = d
+		if len(row) == width {
+			regular++
+		}
+		if isDataRow(row) || i > 0 && isSuccessor(row[0], rows[i-1][0]) {
+			data++
 		}
 	}
-	if !certain && r.hasWideHeader(r.splitLines(lines, wideComma)) {
-		return wideComma, true
+	switch {
+	case data*2 > len(rows):
+		return proven
+	case regular*10 > len(rows)*8 && !isTextHeader(rows[0][0]):
+		return plausible
 	}
-	return delimiter, certain
+	return 0
 }
 
 // DeclaresTable reports whether the input has tabs, or a header that names the text column.
@@ -110,6 +133,9 @@ func isSuccessor(cell, previous string) bool {
 func (r *Reader) readCSV() error {
 	r.Summary.Format = "csv"
 	delimiter, _ := r.findDelimiter()
+	if r.declaredDelimiter() != 0 {
+		r.nextLine()
+	}
 	next := r.csvRows(delimiter)
 	sample := readSample(next)
 	t, err := findTable(sample, r.opts.Column)

@@ -152,3 +152,11 @@ func TestPrintedListKeepsItsCountries(t *testing.T) {
 		t.Errorf("Read() = %v, %v; want %v", list, err, want)
 	}
 }
+
+func TestExcelsSeparatorLineDecides(t *testing.T) {
+	file := "\uFEFFsep=,\r\na;b,13800138000\r\nc;d,13800138001\r\n"
+	list, err := Read([]byte(file), Options{})
+	if err != nil || len(list.Numbers) != 2 || list.Columns[0] != 2 || len(list.Skipped) > 0 {
+		t.Errorf("Read(%q) = %+v, %v, want both numbers of column 2", file, list, err)
+	}
+}
