@@ -10,7 +10,7 @@ import (
 
 	"smppbridge/cmd/internal/runas"
 	"smppbridge/cmd/internal/unit"
-	"smppbridge/cmd/internal/wording"
+	"smppbridge/configs/shell"
 	"smppbridge/configs/textfile"
 )
 
@@ -35,7 +35,7 @@ func keepDataOwner(config, dataDir string, log *slog.Logger) (explain func(error
 	if err != nil || owner.ID == 0 {
 		return unchanged // The command itself reports a directory that it cannot use.
 	}
-	fix := fmt.Sprintf("chown -R %d:%d %s", owner.ID, owner.Group, wording.ShellWord(dataDir+"/"))
+	fix := fmt.Sprintf("chown -R %d:%d %s", owner.ID, owner.Group, shell.Quote(dataDir+"/"))
 	if err := owner.OwnNewFiles(); err != nil {
 		log.Warn("new files will belong to root; give them back before their user starts the node", "command", fix, "err", err)
 		return unchanged

@@ -26,7 +26,7 @@ func TestAccountVerdictOnATerminalHasItsProblems(t *testing.T) {
 	wantParts(t, n.onTerminal("accounts shop --lang en --http "+addr), "Account shop: serious problem", "] It cannot log in", "] Receipts wait")
 	wantParts(t, n.onTerminal("accounts shop --lang zh --http "+addr), "有严重问题", "[严重] 无法登录")
 
-	for args, want := range map[string]string{"accounts": "shop ok 0", "accounts shop": "Account shop: ok\n\n"} {
+	for args, want := range map[string]string{"accounts": "shop ok 0", "accounts shop": "Account shop: no limit or pause blocks it\n\n"} {
 		out, err := runCommand(t, "", append(strings.Fields(args), "--http", addr)...)
 		n.check(err)
 		wantParts(t, out, want)

@@ -21,6 +21,7 @@ import (
 	"smppbridge/cmd/internal/daemontest"
 	"smppbridge/cmd/internal/nodefiles"
 	"smppbridge/cmd/smppctl/internal/cli"
+	"smppbridge/configs/shell"
 )
 
 const (
@@ -265,7 +266,7 @@ func TestACertificateForAFormerAddressIsReported(t *testing.T) {
 	s.write("smppbridged.yaml", strings.Replace(s.files()["smppbridged.yaml"], "http: {", "http: {"+files+", ", 1))
 
 	out, _ := s.command("doctor --offline smppbridged.yaml").CombinedOutput()
-	wantParts(t, string(out), "config open api "+cli.ShellWord(api), "config open console "+cli.ShellWord(s.admin))
+	wantParts(t, string(out), "config open api "+shell.Quote(api), "config open console "+shell.Quote(s.admin))
 	open := "config open api " + api + " --yes"
 	s.want("", open, outcome{says: []string{"this machine lacks: 203.0.113.9", "must then trust", s.path("api.key")}})
 
@@ -421,8 +422,8 @@ func TestATerminalIsAsked(t *testing.T) {
 	}
 }
 
-// serveOlderNode plays a node of an older release, which does not tell its settings.
-func (s *site) serveOlderNode(answer string) {
+// serveFakeNode plays a node that gives every request the same response.
+func (s *site) serveFakeNode(answer string) {
 	cli.Must(os.Mkdir(s.path("data"), 0o700))
 	socket, err := net.Listen("unix", s.path("data/admin.sock"))
 	cli.Must(err)
@@ -433,17 +434,9 @@ func (s *site) serveOlderNode(answer string) {
 	s.Cleanup(func() { node.Close() })
 }
 
-func TestAnOlderNodeIsTrustedAfterItsRestart(t *testing.T) {
-	s := newSite(t)
-	s.serveOlderNode(`{"ready":"ready"}`)
-	daemontest.WriteFile(t, s.systemd+"/state", fmt.Sprintf("ActiveState=active\nMainPID=%d\n", os.Getpid()))
-	daemontest.WriteFile(t, s.systemd+"/reply", "0") // Each restart succeeds.
-	s.want("", "config open cmpp --yes "+daemontest.FreeAddr(t), outcome{changes: "smppbridged.yaml", says: []string{"Restarting", "runs with these files"}})
-}
-
 func TestAClustersOtherMembersAreNamed(t *testing.T) {
 	s := newSite(t)
-	s.serveOlderNode(`{"node":"n1","addr":"10.0.0.1:7775","members":[{"node":"n1","addr":"10.0.0.1:7775"},{"node":"n2","addr":"10.0.0.2:7775"}]}`)
+	s.serveFakeNode(`{"node":"n1","addr":"10.0.0.1:7775","members":[{"node":"n1","addr":"10.0.0.1:7775"},{"node":"n2","addr":"10.0.0.2:7775"}]}`)
 	s.want("", "config open console --yes", failure("cluster.advertise differs"))
 	s.write("smppbridged.yaml", strings.Replace(s.files()["smppbridged.yaml"], "cluster: {", "cluster: {insecure: true, advertise: '10.0.0.1:7775', ", 1))
 	s.want("", "config open console --yes --insecure", outcome{changes: "smppbridged.yaml", says: []string{"one at a time: n2 (10.0.0.2:7775)\n", "One step remains", "unencrypted"}})

@@ -8,14 +8,9 @@ import (
 
 func TestClusterStatusShowsProgramsOnATerminal(t *testing.T) {
 	t.Parallel()
-	for reported, want := range map[string]string{
-		"0.8.0+20270105090000 0123456789ab":                     "0.8.0+20270105090000 0123456789ab",
-		"v0.0.0-20261201090000-0123456789ab+dirty 0123456789ab": "0.0.0+dirty 0123456789ab",
-		"(devel)": "0.0.0",
-	} {
-		out, _ := clusterStatusOnTerminal(t, reported, 100)
-		wantParts(t, out, "VERSION PROGRAM\n", "- 2 0.9.0\n", "-12ms 2 "+want+"\n", "unknown unknown\n")
-	}
+	const program = "0.22.0+20270105090000 0123456789ab"
+	out, _ := clusterStatusOnTerminal(t, program, 100)
+	wantParts(t, out, "VERSION PROGRAM\n", "- 2 0.9.0\n", "-12ms 2 "+program+"\n", "unknown unknown\n")
 }
 
 func TestClusterStatusDoesNotWaitForASilentMember(t *testing.T) {

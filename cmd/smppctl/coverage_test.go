@@ -23,7 +23,7 @@ func TestCoverageReadsEncodings(t *testing.T) {
 			if end == "\x00" {
 				args = append(args, "--null")
 			}
-			if out, err := runCommand(t, file, args...); err != nil || !strings.HasPrefix(out, "2 texts: 1 taken") {
+			if out, err := runCommand(t, file, args...); err != nil || !strings.HasPrefix(out, "2 texts: 1 matched") {
 				t.Errorf("encoding %v, line ending %q: output = %.20q, error = %v; want 1 of 2 texts to match", enc, end, out, err)
 			}
 		}
@@ -37,11 +37,11 @@ func TestCoverageCountsEachLineOnce(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, tt := range []struct{ file, flags, want string }{
-		{text + "\n" + text[:10], "", "2 texts: 1 taken"},
-		{text + "\x00" + text[:10], "--null", "2 texts: 1 taken"},
-		{gbk + "\n" + gbk[:5], "", "2 texts: 1 taken"},
-		{text + "\n" + gbk, "", "2 texts: 2 taken"},
-		{text + "\na\x00b\u2028c\rd", "", "2 texts: 1 taken"},
+		{text + "\n" + text[:10], "", "2 texts: 1 matched"},
+		{text + "\x00" + text[:10], "--null", "2 texts: 1 matched"},
+		{gbk + "\n" + gbk[:5], "", "2 texts: 1 matched"},
+		{text + "\n" + gbk, "", "2 texts: 2 matched"},
+		{text + "\na\x00b\u2028c\rd", "", "2 texts: 1 matched"},
 	} {
 		args := strings.Fields("template coverage --policy ../../configs/policy.yaml --account bank-otp - " + tt.flags)
 		if out, err := runCommand(t, tt.file, args...); err != nil || !strings.Contains(out, tt.want) {
@@ -57,7 +57,7 @@ func TestCoverageReadsLogsAndExports(t *testing.T) {
 		"phone,content\n13800138000," + text + "\n",
 		"2026-03-01 08:00:00 send-SMS request added - sender:u:1069 127.0.0.1 target:13800138000 request: '" + text + "'\n",
 	} {
-		if out, err := runCommand(t, file, args...); err != nil || !strings.Contains(out, "1 texts: 1 taken") {
+		if out, err := runCommand(t, file, args...); err != nil || !strings.Contains(out, "1 text: 1 matched") {
 			t.Errorf("input %q: output = %q, error = %v; want the only text to match", file, out, err)
 		}
 	}

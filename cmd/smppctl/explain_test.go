@@ -77,8 +77,8 @@ func TestCoverageNamesNearestTemplateAndDifference(t *testing.T) {
 	path, _ := serveExplain(t)
 	texts := "您的验证码为4711，请勿泄露。\n您的验证码为4712，请勿泄露。\n您的验证码是张4713，请勿泄露。\n周末全场8折，欢迎进店选购，拒收请回复R\n明天停水\n"
 	for account, wants := range map[string][]string{
-		"client": {"0 taken", `nearest SMS_1: at character 6 the template has "是", but the text has "字9，字。"`, `nearest SMS_1: code = "字9"`},
-		"shop":   {"1 taken", "SMS_2 (fallback)", "nearest SMS_3: "},
+		"client": {"0 matched", `nearest SMS_1: at character 6 the template has "是", but the text has "字9，字。"`, `nearest SMS_1: code = "字9"`},
+		"shop":   {"1 matched", "SMS_2 (fallback)", "nearest SMS_3: "},
 	} {
 		out, err := runCommand(t, texts, "template", "coverage", "--policy", path, "--account", account, "-")
 		if err != nil || strings.Contains(out, "471") || strings.ContainsAny(out, "张为进") {

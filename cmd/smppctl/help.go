@@ -45,7 +45,7 @@ func withUsage(cmd *cobra.Command, err error) error {
 		// cobra.NoArgs calls the argument a command and repeats it. It may be a password.
 		err = textfile.Errorf("%s accepts only flags", cmd.Name())
 	}
-	usage := strings.Replace(cmd.UseLine(), "[flags]", cli.ScreenLanguage(cmd).Help("[flags]"), 1)
+	usage := strings.Replace(cmd.UseLine(), "[flags]", cli.TerminalLanguage(cmd).Help("[flags]"), 1)
 	return textfile.Errorf("%w\nUsage: %s\nSee: %s --help", err, usage, cmd.CommandPath())
 }
 

@@ -68,9 +68,10 @@ func TestEachHelpTextHasItsChinese(t *testing.T) {
 	}
 }
 
-func TestPipedHelpStaysEnglish(t *testing.T) {
-	want, _ := runCommand(t, "", "pause", "--help")
-	if got, err := runCommand(t, "", "pause", "--help", "--lang", "zh"); err != nil || got != want {
-		t.Errorf("help = %q, %v; want %q", got, err, want)
-	}
+func TestPipedHelpFollowsOnlyTheFlag(t *testing.T) {
+	t.Setenv("SMPPCTL_LANG", "zh")
+	english, _ := runCommand(t, "", "pause", "--help")
+	wantParts(t, english, "Pause sending for an ESME account")
+	chinese, _ := runCommand(t, "", "pause", "--help", "--lang", "zh")
+	wantParts(t, chinese, "暂停某个账号、模板或通道的发送")
 }

@@ -17,15 +17,15 @@ import (
 )
 
 // addTranslatedHelp makes every command show its help in the terminal's language and width.
-// A pipe gets Cobra's help, which is released.
+// An English pipe gets Cobra's layout.
 func addTranslatedHelp(root *cobra.Command) {
 	piped := root.HelpFunc()
 	root.SetHelpFunc(func(cmd *cobra.Command, args []string) {
-		words := cli.ScreenLanguage(cmd)
+		words := cli.TerminalLanguage(cmd)
 		if root.Flag("lang").Changed { // "help COMMAND --lang zh" does not set the command's own flag.
-			words = cli.ScreenLanguage(root)
+			words = cli.TerminalLanguage(root)
 		}
-		if !cli.IsTerminal(cmd.OutOrStdout()) {
+		if words.Code == cli.English && !cli.IsTerminal(cmd.OutOrStdout()) {
 			piped(cmd, args)
 			return
 		}

@@ -37,7 +37,7 @@ func TestCommandsNameTheNextStep(t *testing.T) {
 	wantParts(t, outputAndError("where 77"), "no recent message has this id")
 	wantParts(t, n.onTerminal("cancel --account shop --yes"), "1 message waits")
 	n.run(send + "second")
-	wantParts(t, n.run("cancel --account shop --yes"), "1 messages wait\n")
+	wantParts(t, n.run("cancel --account shop --yes"), "1 message waits\n")
 	wantParts(t, n.onTerminal("resume account shop"), "account shop is resumed")
 
 	for _, args := range []string{"find --account shpo", "find --refused --account shpo", "count --route x", "redeliver --template x"} {

@@ -20,7 +20,7 @@ func TestKeptListShowsCauseAndTexts(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	wantParts(t, out, "3 texts are kept", "2026-01-05 09:00", "wording 000000000c-3: 3", "no template has", "Next step", `13900000001 "报告\x1b7已出"`)
+	wantParts(t, out, "3 messages are kept", "2026-01-05 09:00", "wording 000000000c-3: 3", "no template has", "Next step", `13900000001 "报告\x1b7已出"`)
 	wantParts(t, (*got)[0], `"unmasked":true`)
 }
 
@@ -53,6 +53,6 @@ func TestKeptDiscardSparesLaterTexts(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	wantParts(t, out, "报告${n}已出", "2 kept texts are discarded")
+	wantParts(t, out, "报告${n}已出", "2 kept messages were discarded")
 	wantParts(t, <-discards, `{"numbers":[7,9]}`)
 }

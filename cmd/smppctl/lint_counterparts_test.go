@@ -20,7 +20,7 @@ templates: [{code: SMS_1, text: "pay ${sum} to ${name}", %s}]
  {"code": "3", "state": "passed", "text": "{1} gets {2}"}]}]}`
 	for keys, want := range map[string]string{
 		`notice, tencent: {id: 1}`: "0 warnings, 0 notes",
-		`notice, tencent: {id: 3, text: "{1} gets {2}", vars: [name, sum]}`: "0 warnings, 1 notes",
+		`notice, tencent: {id: 3, text: "{1} gets {2}", vars: [name, sum]}`: "0 warnings, 1 note",
 		`notice, tencent: {id: 1, vars: [name, sum]}`:                       "the values are swapped",
 		`notice, tencent: {id: 1, text: "pay {1}"}`:                         "has no variable for ${name}",
 		`notice, tencent: {id: 1, text: "pay {1} to {3}"}`:                  "{3}, which gets no value",

@@ -110,14 +110,14 @@ func TestEveryCommandAcceptsLang(t *testing.T) {
 	}
 }
 
-func TestOnlyReleasedFlagsFollowTheEnvironmentInAPipe(t *testing.T) {
+func TestOnlySomeCommandsFollowTheEnvironmentInAPipe(t *testing.T) {
 	t.Setenv("SMPPCTL_LANG", "zh")
-	released := strings.Fields("account accounts bill count doctor find init notify price problems signature status where")
+	following := strings.Fields("account accounts bill count doctor find init notify price problems signature status where")
 	root := newRoot()
 	root.SetOut(io.Discard)
 	walkCommands(root, func(cmd *cobra.Command) {
 		path := strings.Fields(cmd.CommandPath())[1:]
-		mayFollow := slices.Contains(released, path[0]) || slices.Contains([]string{"template add", "template adopt", "cluster add"}, strings.Join(path, " "))
+		mayFollow := slices.Contains(following, path[0]) || slices.Contains([]string{"template add", "template adopt", "template remove", "cluster add"}, strings.Join(path, " "))
 		if cli.LanguageOf(cmd) != cli.English && !mayFollow {
 			t.Errorf("%s follows SMPPCTL_LANG in a pipe", cmd.CommandPath())
 		}
@@ -142,8 +142,8 @@ func TestPipeStaysEnglishWithoutLang(t *testing.T) {
 		{"template list", `{"accounts":[{"templates":[{"state":"passed"}]}]}`, " passed ", "审核通过"},
 		{"template explain 1", `{}`, "no match: ", "不匹配："},
 		{"pauses", `{"brakes":[{"kind":"route","name":"hold","mode":"hold"}]}`, "route  hold  hold", "通道  hold  受理但不发送"},
-		{"pause account route", `{}`, "account route is stopped", "已暂停账号 route"},
-		{"resume account route", `{}`, "account route goes on", "已恢复账号 route"},
+		{"pause account route", `{}`, "account route is paused", "已暂停账号 route"},
+		{"resume account route", `{}`, "account route is resumed", "已恢复账号 route"},
 		{"cancel --account a --yes", `{"messages":2,"cancelled":2}`, "2 messages wait\n2 cancelled\n", "2 条短信等待发送\n已撤销 2 条\n"},
 		{"cancel --account a --yes --outbox", `{"entries":2}`, "wait\n2 dropped\n", "等待推送\n已丢弃 2 条\n"},
 		{"policy history", `{}`, "VERSION", "操作人"},

@@ -12,9 +12,9 @@ func TestDraftSummaryUsesTheSingular(t *testing.T) {
 	wantTemplateOutput(t, "draft - -o d.yaml --http "+addr, texts, "30 texts, 1 signature\n", "1 draft matches 100.0%")
 }
 
-func TestStatusKeepsThePluralInPipes(t *testing.T) {
+func TestStatusUsesTheSingularInPipes(t *testing.T) {
 	_, addr := newClusterNode(t, map[string][]string{"/v1/status": {`200 {"outbox":1}`}})
-	if out, err := runCommand(t, "", "status", "--text", "--http", addr); err != nil || !strings.Contains(out, "1 receipts,") {
-		t.Errorf("output = %s, error = %v; want the words \"1 receipts\"", out, err)
+	if out, err := runCommand(t, "", "status", "--text", "--http", addr); err != nil || !strings.Contains(out, "1 receipt,") {
+		t.Errorf("output = %s, error = %v; want the words \"1 receipt\"", out, err)
 	}
 }

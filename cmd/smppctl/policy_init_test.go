@@ -62,7 +62,7 @@ func checkPolicyInit(t *testing.T, args []string) {
 	if err := os.WriteFile(path, stdout.Bytes(), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	const want = "ok: 1 accounts, 1 signatures, 3 templates, 1 routes"
+	const want = "ok: 1 account, 1 signature, 3 templates, 1 route"
 	if out, err := runCommand(t, "", "policy", "check", path); err != nil || !strings.Contains(out, want) {
 		t.Fatalf("policy check = %q, %v; want %q", out, err, want)
 	}

@@ -28,7 +28,7 @@ func TestListAndLintShowRegistrations(t *testing.T) {
 	out := strings.Join(strings.Fields(list+lint), " ")
 	for _, want := range []string{
 		"速通银行 unverified pending refused telecom: 资质不符", "速通生活 unknown unknown unknown -", "account b: unknown",
-		`速通银行: warning: is not registered at the carrier telecom in account a (refused, reason "资质不符`, "2 warnings, 1 notes",
+		`速通银行: warning: is not registered at the carrier telecom in account a (refused, reason "资质不符`, "2 warnings, 1 note",
 	} {
 		if !strings.Contains(out, want) {
 			t.Errorf("the output lacks %q:\n%s", want, list+lint)

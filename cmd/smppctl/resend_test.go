@@ -12,7 +12,7 @@ import (
 func TestActionsCountAndAsk(t *testing.T) {
 	const answer = `{"count":2,"segments":3,"cost":0.135,"skipped":{"opted_out":1},"ended_by":"2026-01-05T01:00:00Z","messages":4}`
 	for _, tt := range []struct{ args, prints, sends string }{
-		{"resend --account shop --copies --bad-numbers", "2 messages can be resent: 3 segments, cost 0.135\n 1 skipped: The number has opted out.",
+		{"resend --account shop --copies --bad-numbers", "2 messages can be resent: 3 segments, cost 0.135\n 1 skipped: The phone number has opted out",
 			`{"account":"shop","ended_by":"2026-01-05T01:00:00Z","copies":true,"bad_numbers":true}`},
 		{"redeliver --id 2a", "2 receipts can be", `{"id":"2a","ended_by":"2026-01-05T01:00:00Z"}`},
 		{"forget 13800138000 --now", "4 messages", `{"phone":"13800138000","now":true}`},
@@ -43,7 +43,7 @@ func TestResendFailsIfMessagesAreLeft(t *testing.T) {
 	if !errors.Is(err, findcmd.ErrMessagesLeft) {
 		t.Errorf("error = %v, want %v", err, findcmd.ErrMessagesLeft)
 	}
-	wantParts(t, out, "1 messages resent", "1 left: The account has used up its daily quota.")
+	wantParts(t, out, "1 message resent", "1 left: The daily quota is used up")
 	for flag, want := range map[string]string{"--yes": `"left":{"daily_quota":1}`, "--dry-run": `"count":1`, "--copies": "needs --yes"} {
 		out, err := runCommand(t, "", "resend", "--account", "shop", "--json", flag, "--http", addr)
 		wantParts(t, fmt.Sprint(out, err), want)

@@ -27,7 +27,7 @@ func TestCommandsFollowAReplacedSignature(t *testing.T) {
 
 	texts := strings.Repeat("【速通银行】您预订的图书已到店，请来领取。\n", 30)
 	n.check(os.WriteFile(dir+"/texts.txt", []byte(texts), 0o600))
-	wantParts(t, run("", "template coverage DIR/texts.txt"), "30 taken")
+	wantParts(t, run("", "template coverage DIR/texts.txt"), "30 matched")
 	wantParts(t, run("", "template draft DIR/texts.txt -o DIR/new.yaml"), "阿里云测试 30")
 
 	// Only the policy's former signatures tell that this name is no code.

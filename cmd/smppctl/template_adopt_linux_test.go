@@ -40,7 +40,7 @@ drafts:
 	}))
 	defer proxy.Close()
 	wantTemplateOutput(t, "adopt "+path+" --reason books --http "+proxy.URL, "",
-		"coverage: about 100.0%", "New templates: 1. Policy version 4 is in force.", "SMS_2 is approved: 图书${no}已到店。\nAccounts that may use it: shop.")
+		"coverage: about 100.0%", "New templates: 1. Policy version 4 is active.", "SMS_2 is approved: 图书${no}已到店。\nAccounts that may use it: shop.")
 	policy := n.run("policy show")
 	wantParts(t, policy, "rate: 77", "青禾书店", "approved_text:", "kind: digits, max: 8", "[SMS_100000003, SMS_2]")
 	wantParts(t, n.run("policy history"), "template adopt: books")

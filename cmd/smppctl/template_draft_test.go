@@ -96,7 +96,7 @@ func TestDraftKeepsDecisions(t *testing.T) {
 		t.Fatal(err)
 	}
 	draft(numberedTexts("签约验证码%d，请勿转发。"), "-", "matches 100.0%", "0 drafts added, 1 unchanged")
-	draft("", "--from node --account shop", "8 20 notice shop的雨伞${number}已归还。", "1 drafts added, 1 unchanged")
+	draft("", "--from node --account shop", "8 20 notice shop的雨伞${number}已归还。", "1 draft added, 1 unchanged")
 	draft("", "--from node --account shop", "0 drafts added, 2 unchanged")
 	for args, want := range map[string]string{
 		"- --rest ./drafts.yaml": "would overwrite", "log --rest log": "would overwrite", "": "either files", "--from node log": "either files",

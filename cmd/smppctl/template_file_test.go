@@ -128,7 +128,7 @@ routes:
 `})
 	const adopt = "adopt d.yaml --policy policy.yaml --route "
 	wantTemplateOutput(t, adopt+"third", "", `no route "third"`)
-	wantTemplateOutput(t, adopt+"second", "", `approved_text: "会员`, " 0 warnings", "1 templates added")
+	wantTemplateOutput(t, adopt+"second", "", `approved_text: "会员`, " 0 warnings", "1 template added")
 	p, err := configs.LoadPolicy("policy.yaml")
 	if err != nil {
 		t.Fatal(err)

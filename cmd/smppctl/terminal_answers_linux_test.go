@@ -35,21 +35,21 @@ func onScreenAndInPipe(t *testing.T, args ...string) (screen, pipe string) {
 func TestConfigCheckGivesCausesInChinese(t *testing.T) {
 	sentence := regexp.MustCompile(`[a-z]+ [a-z]+ [a-z]+`)
 	for _, tt := range []struct {
-		old, new, open   string // a replacement in the node's files, and a file that others can read
-		chinese, english string
+		old, new, open string // a replacement in the node's files, and a file that others can read
+		chinese        string
 	}{
-		{open: "access_key", chinese: "其他用户可以读取", english: "key file: readable by group or others"},
-		{open: "secret", chinese: "其他用户可以读取", english: "技术详情：readable by group or others"},
-		{open: "key", chinese: "权限为 0644", english: "mode 0644: others can read it"},
-		{old: "access_key}", new: "none}", chinese: "文件或目录不存在", english: "no such file or directory"},
-		{old: "sim-secret", new: "", chinese: "缺少 ", english: "is missing; want two lines"},
-		{old: "key_file: key", new: "key_file: ca", chinese: "相互配对", english: "TLS certificate"},
-		{old: "ca_file: ca", new: "ca_file: .", chinese: "这是目录", english: "is a directory"},
-		{old: "credentials:", new: "notify: {url_file: secret}\ncredentials:", chinese: "第一行不是有效的地址", english: "not a URL"},
-		{old: "cert_file: cert", new: "cert_file: $CREDENTIALS_DIRECTORY/none", chinese: "未检查", english: "cluster.tls: not checked"},
-		{old: "credentials:", new: "policy: {file: none}\ncredentials:", chinese: "首次启动时需要", english: "the node needs it for its first start"},
-		{old: "credentials:", new: "policy: {file: none, follow: true}\ncredentials:", chinese: "节点启动时需要", english: "the node needs it to start"},
-		{old: `callback: {listen: "127.0.0.1`, new: `callback: {listen: "0.0.0.0`, chinese: "警告：callback.listen", english: "plain HTTP"},
+		{open: "access_key", chinese: "其他用户可以读取"},
+		{open: "secret", chinese: "其他用户可以读取"},
+		{open: "key", chinese: "权限为 0644"},
+		{old: "access_key}", new: "none}", chinese: "文件或目录不存在"},
+		{old: "sim-secret", new: "", chinese: "缺少 "},
+		{old: "key_file: key", new: "key_file: ca", chinese: "相互配对"},
+		{old: "ca_file: ca", new: "ca_file: .", chinese: "这是目录"},
+		{old: "credentials:", new: "notify: {url_file: secret}\ncredentials:", chinese: "第一行不是有效的地址"},
+		{old: "cert_file: cert", new: "cert_file: $CREDENTIALS_DIRECTORY/none", chinese: "未检查"},
+		{old: "credentials:", new: "policy: {file: none}\ncredentials:", chinese: "首次启动时需要"},
+		{old: "credentials:", new: "policy: {file: none, follow: true}\ncredentials:", chinese: "节点启动时需要"},
+		{old: `callback: {listen: "127.0.0.1`, new: `callback: {listen: "0.0.0.0`, chinese: "警告：callback.listen"},
 	} {
 		replacements := []string{"$CREDENTIALS_DIRECTORY/", ""}
 		if tt.old != "" {
@@ -64,7 +64,7 @@ func TestConfigCheckGivesCausesInChinese(t *testing.T) {
 		if !strings.Contains(cause, tt.chinese) || sentence.MatchString(cause) {
 			t.Errorf("%+v: a terminal gets %s", tt, screen)
 		}
-		if !strings.Contains(pipe, tt.english) {
+		if !strings.Contains(pipe, tt.chinese) {
 			t.Errorf("%+v: a pipe gets %s", tt, pipe)
 		}
 	}
@@ -73,12 +73,12 @@ func TestConfigCheckGivesCausesInChinese(t *testing.T) {
 func TestBillSaysThatEarlierMessagesStayUnpriced(t *testing.T) {
 	t.Parallel()
 	for counts, piped := range map[string]string{
-		`{"by":["month"],"total":{"accepted":1,"segments":1}}`:                                                             `have no price: set "cost"`,
+		`{"by":["month"],"total":{"accepted":1,"segments":1}}`:                                                             "had no price",
 		`{"by":["month"],"groups":[{"key":{"class":"notice"},"segments":1}],"total":{"accepted":2,"segments":2,"cost":1}}`: "have no price: notice.",
 	} {
 		addr, _ := startFakeNode(t, "POST /v1/messages/count", counts)
 		screen, pipe := onScreenAndInPipe(t, "bill", "--http", addr, "--lang", "en")
-		if !strings.Contains(screen, "earlier ones stay unpriced") || strings.Contains(screen, `set "cost"`) {
+		if !strings.Contains(screen, "earlier ones stay unpriced") {
 			t.Errorf("a terminal gets:\n%s", screen)
 		}
 		if !strings.Contains(pipe, piped) || strings.Contains(pipe, "stay unpriced") {
@@ -108,7 +108,7 @@ func TestDoctorLabelsNotesOnlyOnATerminal(t *testing.T) {
 	}
 }
 
-func TestNotifyTestAsksForChineseOnlyOnATerminal(t *testing.T) {
+func TestNotifyTestAsksForTheCommandsLanguage(t *testing.T) {
 	t.Parallel()
 	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		w.WriteHeader(http.StatusBadGateway)
@@ -117,5 +117,5 @@ func TestNotifyTestAsksForChineseOnlyOnATerminal(t *testing.T) {
 	defer node.Close()
 	screen, pipe := onScreenAndInPipe(t, "notify", "test", "--http", node.URL, "--lang", "zh")
 	wantParts(t, screen, "测试消息发送失败：in zh")
-	wantParts(t, pipe, "测试消息发送失败：in en")
+	wantParts(t, pipe, "测试消息发送失败：in zh")
 }

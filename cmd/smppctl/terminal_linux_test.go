@@ -38,7 +38,7 @@ func TestDailyUse(t *testing.T) {
 	texts := t.TempDir() + "/texts"
 	n.check(os.WriteFile(texts, []byte("hello\n"), 0o600))
 	wantParts(t, n.run("template coverage --account shop "+texts), "SMS_100000003")
-	wantParts(t, n.run("template lint --audit-rules=false"), policycmd.InForceName+": 1 templates")
+	wantParts(t, n.run("template lint --audit-rules=false"), policycmd.InForceName+": 1 template,")
 	n.eventually("template list", "SMS_100000001")
 	wantParts(t, n.run("template pull"), "code: SMS_100000001")
 

@@ -6,11 +6,11 @@ import (
 	"crypto/x509/pkix"
 	"encoding/asn1"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
 	"smppbridge/configs/credfile"
+	"smppbridge/configs/shell"
 	"smppbridge/configs/textfile"
 )
 
@@ -19,10 +19,10 @@ import (
 
 // needsConversion returns an error if the content has a known format other than PEM.
 func needsConversion(path string, content []byte) error {
-	in, out := shellWord(path), shellWord(path+".pem")
+	in, out := shell.Quote(path), shell.Quote(path+".pem")
 	switch {
 	case isJavaKeyStore(content):
-		between := shellWord(path + ".p12")
+		between := shell.Quote(path + ".p12")
 		command := fmt.Sprintf("keytool -importkeystore -srckeystore %s -destkeystore %s -deststoretype PKCS12 && %s", in, between, splitCommand(between, path))
 		return textfile.Errorf("%s is a Java keystore (JKS); convert it with `%s`, and use the new .cert.pem file for the certificates and the .key.pem file for the key. "+
 			"If OpenSSL 3 reports an unsupported algorithm, add -legacy to both openssl commands", path, command)
@@ -42,7 +42,7 @@ func needsConversion(path string, content []byte) error {
 // its own, because a certificate's file is often readable by all.
 func splitCommand(pfx, path string) string {
 	return fmt.Sprintf("openssl pkcs12 -in %s -nokeys -out %s && openssl pkcs12 -in %[1]s -nocerts -nodes -out %[3]s",
-		pfx, shellWord(path+".cert.pem"), shellWord(path+".key.pem"))
+		pfx, shell.Quote(path+".cert.pem"), shell.Quote(path+".key.pem"))
 }
 
 // needsDecryption returns an error if the content has a PEM key with a password.
@@ -53,7 +53,7 @@ func needsDecryption(path string, content []byte) error {
 	if !slices.ContainsFunc(scanBlocks(credfile.PEM(content)), isEncrypted) {
 		return nil
 	}
-	return errEncrypted(path, fmt.Sprintf("openssl pkey -in %s -out %s", shellWord(path), shellWord(path+".pem")))
+	return errEncrypted(path, fmt.Sprintf("openssl pkey -in %s -out %s", shell.Quote(path), shell.Quote(path+".pem")))
 }
 
 func errEncrypted(path, command string) error {
@@ -88,14 +88,4 @@ func isEncryptedDERKey(content []byte) bool {
 	}
 	_, err := asn1.Unmarshal(content, &key)
 	return err == nil
-}
-
-var plainWord = regexp.MustCompile(`^[\pL\pN_./-]+$`)
-
-// shellWord quotes a path for a command line, if that is necessary.
-func shellWord(path string) string {
-	if plainWord.MatchString(path) {
-		return path
-	}
-	return "'" + strings.ReplaceAll(path, "'", `'\''`) + "'"
 }

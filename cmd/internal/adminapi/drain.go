@@ -23,7 +23,7 @@ type Readiness struct {
 	Ready   string `json:"ready"` // "ready", or the reason why the member is not ready
 	Applied uint64 `json:"applied"`
 
-	// These fields are absent for a member that does not answer, or that runs an older release.
+	// These fields are absent for a member that does not answer.
 	Version  string `json:"version,omitempty"`   // of the program
 	DiskFree int64  `json:"disk_free,omitempty"` // bytes in the data directory
 	// Unheard lists the members that have not answered this member lately.

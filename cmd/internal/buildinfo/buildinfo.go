@@ -35,17 +35,3 @@ func Version() string {
 	}
 	return version + commit
 }
-
-// Display formats the Version of a cluster member for people. A release without a number reports
-// "(devel)" or Go's long pseudo-version. Display calls it 0.0.0, as its packages do.
-func Display(reported string) string {
-	version, commit, _ := strings.Cut(reported, " ")
-	if version != "(devel)" && !strings.HasPrefix(version, "v0.0.0-") {
-		return reported
-	}
-	short := "0.0.0"
-	if strings.HasSuffix(version, "+dirty") {
-		short += "+dirty"
-	}
-	return strings.TrimSpace(short + " " + commit)
-}

@@ -35,7 +35,7 @@ type Query struct {
 }
 
 // Counts is the answer to a Query. Its numbers are lower bounds if KeptFrom, Dropped or Unanswered
-// is set. A node is unanswered if it is silent, slow, of an older release, without a journal, or
+// is set. A node is unanswered if it is silent, slow, without a journal, or
 // still reading its records after a start.
 type Counts struct {
 	Groups []Group `json:"groups"` // the largest first
@@ -124,7 +124,6 @@ func (t *Tally) Count(ctx context.Context, q Query, scope []string) (Counts, err
 func (t *Tally) Between(ctx context.Context, since, before time.Time) Counts {
 	s := search{Resolution: hours, Since: since.UnixMilli(), Before: before.UnixMilli()}
 	s.FirstBar, s.BarLength = s.Since, retention.Milliseconds()
-	// A member of release 0.9.0 begins no sum at PolicySince. It then omits a minute at most.
 	if t.now().Sub(since) < minutes.kept() {
 		s.Resolution = minutes
 	}

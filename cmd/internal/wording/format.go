@@ -87,13 +87,3 @@ func MaskLastDigits(input string) (masked string, ok bool) {
 
 // IsMaskedPhone reports whether a phone filter has wildcards, so that it can match several numbers.
 func IsMaskedPhone(filter string) bool { return strings.ContainsAny(filter, "*xX×•●") }
-
-var needsNoQuotes = regexp.MustCompile(`^[\w.:+@/=-]+$`)
-
-// ShellWord quotes a name for a command that the reader may copy.
-func ShellWord(name string) string {
-	if needsNoQuotes.MatchString(name) {
-		return name
-	}
-	return "'" + strings.ReplaceAll(name, "'", `'\''`) + "'"
-}

@@ -53,7 +53,7 @@ func (l *Language) withReason(command, reason string) string {
 	if command == "" || reason == "" {
 		return command + reason
 	}
-	return strings.TrimSuffix(command+l.Text("history.colon")+reason, ": ") // as all releases do
+	return strings.TrimSuffix(command+l.Text("history.colon")+reason, ": ")
 }
 
 // ChangeCommand says what has made a policy version. It returns "" for a whole document.

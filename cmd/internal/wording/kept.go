@@ -1,17 +1,15 @@
 package wording
 
 import (
-	"cmp"
 	"strings"
 
-	"smppbridge/bridge/again"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/store/journal"
 )
 
 // SkipReason says why a resend skips a message.
 func (l *Language) SkipReason(name string) string {
-	return l.Word("again.skip."+name, l.Word("refusal."+name, cmp.Or(again.SkipSentence(name), name)))
+	return l.Word("again.skip."+name, l.Word("refusal."+name, name))
 }
 
 // KeptCause says why a kept text is in its state. It has no final period, and may be empty.

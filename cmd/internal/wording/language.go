@@ -46,7 +46,6 @@ type Language struct {
 	words     map[string]string
 	apiErrors map[string]string // translations of phrases in the admin API's errors
 	console   bool              // see ForConsole
-	terminal  bool              // see ForTerminal
 }
 
 // For returns the language with the code "en" or "zh".

@@ -46,9 +46,6 @@ func (l *Language) explain(err error) (text string, known bool) {
 	case textfile.EncodingError:
 		return l.Text("document_encoding", fmt.Sprint(e.Line)), true
 	case phrased:
-		if l.staysEnglish(e) {
-			break
-		}
 		return l.explainPhrase(e)
 	case interface{ RefusalReason() string }:
 		return l.Word("refusal."+e.RefusalReason(), e.RefusalReason()), true
@@ -133,7 +130,7 @@ func (l *Language) ExplainEach(list []error) []string {
 
 func (l *Language) explainPhrase(p phrased) (text string, known bool) {
 	format, args := p.Phrase()
-	if l.chinese(format) == "" && len(args) == 0 {
+	if chinesePhrases()[format] == "" && len(args) == 0 {
 		return format, !strings.Contains(format, " ") // Only a sentence needs a translation.
 	}
 	return l.Sprintf(format, args...), true
@@ -144,7 +141,7 @@ func (l *Language) explainPhrase(p phrased) (text string, known bool) {
 // typed words are safe.
 func (l *Language) Sprintf(format string, args ...any) string {
 	if l.Code != English {
-		format = cmp.Or(l.chinese(format), format)
+		format = cmp.Or(chinesePhrases()[format], format)
 	}
 	translated := make([]any, len(args))
 	for i, arg := range args {

@@ -10,7 +10,7 @@ import (
 	"smppbridge/cmd/internal/onboard/check"
 	"smppbridge/cmd/internal/onboard/drafts"
 	"smppbridge/cmd/internal/spreadsheet"
-	"smppbridge/cmd/internal/wording"
+	"smppbridge/configs/shell"
 )
 
 // These are the downloads of the page "Migration".
@@ -37,7 +37,7 @@ func newDraftsDownload(account string, rows []groupView) draftsDownload {
 		return append([]string{"smppctl", "template", name, draftsFile}, flags...)
 	}
 	v := draftsDownload{
-		Adopting: [][]string{command("follow"), command("adopt", "--account", wording.ShellWord(account))},
+		Adopting: [][]string{command("follow"), command("adopt", "--account", shell.Quote(account))},
 	}
 	for _, row := range rows {
 		if row.Form == nil || row.Form.Futile != "" {

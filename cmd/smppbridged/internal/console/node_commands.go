@@ -8,7 +8,7 @@ import (
 
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/runas"
-	"smppbridge/cmd/internal/wording"
+	"smppbridge/configs/shell"
 )
 
 // These are the commands that advice tells the user to run on the node. A command must stand before any
@@ -35,7 +35,7 @@ func (r *request) forThisNode(advice string) string {
 	var pairs []string
 	addFlag := func(commands []string, flag, path string) {
 		for _, command := range commands {
-			adapted := "smppctl " + command + " " + flag + " " + wording.ShellWord(path)
+			adapted := "smppctl " + command + " " + flag + " " + shell.Quote(path)
 			pairs = append(pairs, "sudo smppctl "+command, adapted, "smppctl "+command, adapted)
 		}
 	}

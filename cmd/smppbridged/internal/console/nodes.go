@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"smppbridge/cmd/internal/adminapi"
-	"smppbridge/cmd/internal/buildinfo"
 	"smppbridge/cmd/internal/wording"
 	"smppbridge/cmd/smppbridged/internal/problems"
 )
@@ -57,7 +56,7 @@ func (t *nodeTable) addDetails(r *request) {
 	t.Detailed = true
 	for _, a := range answers {
 		if i := slices.IndexFunc(t.Rows, func(row nodeRow) bool { return row.ID == a.Node }); i >= 0 && a.Version != "" {
-			t.Rows[i].Program, t.Rows[i].Disk = buildinfo.Display(a.Version), fmt.Sprintf("%.1f GB", float64(a.DiskFree)/1e9)
+			t.Rows[i].Program, t.Rows[i].Disk = a.Version, fmt.Sprintf("%.1f GB", float64(a.DiskFree)/1e9)
 		}
 	}
 }

@@ -24,7 +24,7 @@ var (
 	accountRefused = newTopic(`otp: .*submits`, `in a row`)
 	loginsFail     = newTopic(`cannot log in`, ``)
 	routeStopped   = newTopic(`refused the account`, ``)
-	keptBacklog    = newTopic(`kept texts wait`, ``)
+	keptBacklog    = newTopic(`kept messages wait`, ``)
 )
 
 type incident struct {

@@ -110,7 +110,7 @@ func TestPost(t *testing.T) {
 		if err == nil {
 			continue
 		}
-		chinese := wording.Languages()["zh"].ForTerminal().Explain(err)
+		chinese := wording.Languages()["zh"].Explain(err)
 		cause, _, _ := strings.Cut(chinese, "技术详情")
 		if !hanWord.MatchString(cause) || englishWords.MatchString(cause) || strings.Contains(chinese, "private") {
 			t.Errorf("file %q: the Chinese error is %s", content, chinese)

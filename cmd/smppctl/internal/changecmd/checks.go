@@ -21,6 +21,7 @@ import (
 	"smppbridge/cmd/smppctl/internal/doctor"
 	"smppbridge/cmd/smppctl/internal/setup"
 	"smppbridge/configs"
+	"smppbridge/configs/shell"
 )
 
 // checkFiles checks the whole configuration, because an unrelated fault would also keep the node
@@ -49,7 +50,7 @@ func (s *session) checkRestart() error {
 		return s.fail("edited_identity", key)
 	}
 	if file := s.uncheckedKeyFile(); file != "" {
-		return s.fail("unchecked_key", cli.NodeCommand("accesskey replace "+cli.ShellWord(file), s.change.File))
+		return s.fail("unchecked_key", cli.NodeCommand("accesskey replace "+shell.Quote(file), s.change.File))
 	}
 	listeners := adminapi.ListenersOf(s.change.Node)
 	for _, key := range slices.Sorted(maps.Keys(listeners)) {
@@ -64,7 +65,7 @@ func (s *session) checkRestart() error {
 func (n *node) editedIdentity(c *setup.Change) string {
 	settings := c.Old
 	switch {
-	case n.hasSettings(c.OldHash) || n.cluster.Node == "":
+	case n.setup.ConfigHash == c.OldHash || n.cluster.Node == "":
 		return ""
 	case settings.NodeID != "" && settings.NodeID != n.cluster.Node:
 		return "node_id"

@@ -100,19 +100,11 @@ func (n *node) ready(ctx context.Context) error {
 	return err
 }
 
-// hasSettings reports whether the node is known to have started with the settings that have the hash.
-func (n *node) hasSettings(hash string) bool {
-	if n.setup.ConfigHash == "" { // An older release reports none.
-		return n.restarted
-	}
-	return n.setup.ConfigHash == hash
-}
-
 // differsFrom reports whether the node needs a restart to use the change. It reloads the files that it
 // reads itself, but systemd copies a credential only at the start, and a certificate's reload is late.
 func (n *node) differsFrom(c *setup.Change) bool {
 	hasOldCertificate := c.NewCertificate && !n.restarted
-	if hasOldCertificate || !n.hasSettings(c.Hash) {
+	if hasOldCertificate || n.setup.ConfigHash != c.Hash {
 		return true
 	}
 	for name, content := range c.Credentials() {

@@ -11,6 +11,7 @@ import (
 	"smppbridge/cmd/smppctl/internal/doctor"
 	"smppbridge/cmd/smppctl/internal/setup"
 	"smppbridge/configs"
+	"smppbridge/configs/shell"
 )
 
 const openHelp = `Open the HTTP API, the CMPP port or the web console. ADDRESS is a port, a host or both. The default is
@@ -84,7 +85,7 @@ func (p *portOpening) becomesHTTPS(s *session) bool {
 		return false
 	}
 	isServed := s.node != nil && s.node.setup.Listeners[p.opened.Key] != ""
-	return p.opened.WasPlain || isServed && s.change.NewCertificate && !s.node.hasSettings(s.change.OldHash)
+	return p.opened.WasPlain || isServed && s.change.NewCertificate && s.node.setup.ConfigHash != s.change.OldHash
 }
 
 // verify has nothing to add, because a node that cannot open a configured port does not start.
@@ -105,7 +106,7 @@ func (p *portOpening) advise(s *session, _ bool) {
 		p.sayWhoMayConnect(s)
 	}
 	if s.change.NewCertificate {
-		s.say("open.trust."+p.request.Port, cli.ShellWord(p.opened.CertFile))
+		s.say("open.trust."+p.request.Port, shell.Quote(p.opened.CertFile))
 	}
 	if p.request.Port == setup.PortConsole {
 		s.say("open.login", s.adminCommand("user add admin --role admin"))

@@ -2,7 +2,6 @@ package cli
 
 import (
 	"cmp"
-	"fmt"
 	"io"
 	"os"
 	"time"
@@ -12,7 +11,6 @@ import (
 	"smppbridge/cmd/internal/terminal"
 	"smppbridge/cmd/internal/wording"
 	"smppbridge/configs"
-	"smppbridge/configs/textfile"
 )
 
 // English is the code of the default language.
@@ -32,8 +30,7 @@ func AddSharedLang(root *cobra.Command) {
 	}
 }
 
-// LangFlag adds the --lang of a command that was released with it. SMPPCTL_LANG sets its default
-// also in a pipe.
+// LangFlag adds a --lang whose default SMPPCTL_LANG sets also in a pipe.
 func LangFlag(cmd *cobra.Command, lang *string) {
 	value := (*languageCode)(lang)
 	Must(value.Set(defaultLanguage(IsTerminal(os.Stdout))))
@@ -64,8 +61,8 @@ func TerminalLangFlag(cmd *cobra.Command) *cobra.Command {
 	return cmd
 }
 
-// TerminalLanguage returns the language of a command that was released in English only. Its output
-// in a pipe stays English unless --lang is given, whatever the environment says.
+// TerminalLanguage returns the language of --lang. Without that flag, a terminal follows the
+// environment, and a pipe gets English.
 func TerminalLanguage(cmd *cobra.Command) *wording.Language {
 	code := languageCode(English)
 	if lang := cmd.Flag("lang"); lang != nil && lang.Changed {
@@ -74,24 +71,6 @@ func TerminalLanguage(cmd *cobra.Command) *wording.Language {
 		Must(code.Set(defaultLanguage(true)))
 	}
 	return cmp.Or(wording.Languages()[string(code)], wording.Languages()[English])
-}
-
-// ScreenLanguage is like TerminalLanguage, but a pipe gets English even with --lang. It serves output
-// that a release printed in English despite that flag.
-func ScreenLanguage(cmd *cobra.Command) *wording.Language {
-	if !IsTerminal(cmd.OutOrStdout()) {
-		return wording.Languages()[English]
-	}
-	return TerminalLanguage(cmd)
-}
-
-// ScreenErrorf returns an error whose format is translated only on a terminal, as with ScreenLanguage.
-// The format needs an argument such as %s, because a constant text is translated in a pipe too.
-func ScreenErrorf(cmd *cobra.Command, format string, args ...any) error {
-	if !IsTerminal(cmd.OutOrStdout()) {
-		return fmt.Errorf(format, args...)
-	}
-	return textfile.Errorf(format, args...)
 }
 
 // A languageCode is the value of --lang. It also accepts locale names such as zh_CN.UTF-8.
@@ -124,14 +103,6 @@ func LanguageOf(cmd *cobra.Command) string {
 		return lang.Value.String()
 	}
 	return TerminalLanguage(cmd).Code
-}
-
-// TextOrPiped is like TerminalOrPipe for a translated text. Only English has a wording for pipes.
-func TextOrPiped(out io.Writer, words *wording.Language, text, piped string) string {
-	if words.Code != English {
-		return text
-	}
-	return TerminalOrPipe(out, text, piped)
 }
 
 // Translate returns a text from cmd/internal/wording/words in the language of the command.

@@ -110,7 +110,7 @@ func InputPassword(cmd *cobra.Command) (string, error) {
 	if !p.Terminal {
 		return ReadPassword(cmd.InOrStdin())
 	}
-	typed, err := p.ReadHiddenBytes(ScreenLanguage(cmd).Text("user.password"))
+	typed, err := p.ReadHiddenBytes(TerminalLanguage(cmd).Text("user.password"))
 	if err != nil {
 		return "", err
 	}
@@ -126,6 +126,8 @@ func ReadPassword(r io.Reader) (string, error) {
 	password, rest, _ := strings.Cut(credfile.Text(b), "\n")
 	password = strings.TrimSuffix(password, "\r")
 	switch {
+	case textfile.LacksBOM(string(b)):
+		return "", textfile.Errorf("read password: %w", textfile.ErrNoBOM)
 	case password == "" && strings.TrimSpace(rest) == "":
 		return "", textfile.Errorf("read password: the input is empty")
 	case len(b) > maxPasswordInput:

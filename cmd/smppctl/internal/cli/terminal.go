@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"fmt"
 	"io"
-	"regexp"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -13,6 +12,7 @@ import (
 	"smppbridge/cmd/internal/runas"
 	"smppbridge/cmd/internal/terminal"
 	"smppbridge/cmd/internal/wording"
+	"smppbridge/configs/shell"
 )
 
 // StyleFlags holds the flags --text and --json, which select the output format.
@@ -58,13 +58,13 @@ func terminalWidth(out io.Writer) (columns int) {
 	return max(columns, 0)
 }
 
-// TerminalOrPipe selects the wording for out. Scripts parse the wording for pipes, so that
-// wording must not change.
-func TerminalOrPipe(out io.Writer, terminal, pipe string) string {
-	if IsTerminal(out) {
-		return terminal
+// StableCell selects a column heading or a cell's value. An English pipe gets piped, on which
+// scripts rely. A sentence has no second wording, so never pass one.
+func StableCell(out io.Writer, words *wording.Language, text, piped string) string {
+	if words.Code == English && !IsTerminal(out) {
+		return piped
 	}
-	return pipe
+	return text
 }
 
 // A CountedPhrase is a phrase that follows a number, in its singular and plural forms.
@@ -88,12 +88,6 @@ func (p CountedPhrase) Count(n int) string {
 		return "1 " + p.One
 	}
 	return fmt.Sprint(n, " ", p.Many)
-}
-
-// CountFor is like Count, but always uses the plural in a pipe, because scripts expect it.
-func (p CountedPhrase) CountFor(out io.Writer, n int) string {
-	p.One = TerminalOrPipe(out, p.One, p.Many)
-	return p.Count(n)
 }
 
 // OneLine collapses white space, so that s fits in a table cell.
@@ -124,25 +118,15 @@ func FirstThreeIn(words *wording.Language, items []string) string {
 	return strings.Join(items, separator)
 }
 
-var plainWord = regexp.MustCompile(`^[\pL\pN_./-]+$`)
-
-// ShellWord quotes s for a shell, if necessary.
-func ShellWord(s string) string {
-	if plainWord.MatchString(s) {
-		return s
-	}
-	return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'"
-}
-
 // NodeCommand returns the command line of smppctl for the node with this configuration file.
 func NodeCommand(words, config string) string {
 	if runas.IsServiceConfig(config) {
 		return "sudo smppctl " + words
 	}
-	return "smppctl " + words + " --config " + ShellWord(config)
+	return "smppctl " + words + " --config " + shell.Quote(config)
 }
 
 // CloudAccountHeading returns the heading of a column of cloud accounts.
 func CloudAccountHeading(out io.Writer, words *wording.Language) string {
-	return TextOrPiped(out, words, words.Sprintf("CLOUD ACCOUNT"), "ACCOUNT")
+	return StableCell(out, words, words.Sprintf("CLOUD ACCOUNT"), "ACCOUNT")
 }

@@ -20,6 +20,7 @@ import (
 	"smppbridge/cmd/smppctl/internal/enroll"
 	"smppbridge/cmd/smppctl/internal/setup"
 	"smppbridge/cmd/smppctl/internal/setupcmd"
+	"smppbridge/configs/shell"
 )
 
 // explainAfter is the shortest wait that needs an explanation.
@@ -157,7 +158,7 @@ func (a *clusterAdd) collect(ctx context.Context, from map[newNode]enroll.Offer,
 // restartMember restarts the node that ran alone, and waits until it has recorded its new address.
 func (a *clusterAdd) restartMember(ctx context.Context) error {
 	if !a.member.Service {
-		a.say("restart", setupcmd.DaemonProgram()+" run --config "+cli.ShellWord(a.member.File))
+		a.say("restart", setupcmd.DaemonProgram()+" run --config "+shell.Quote(a.member.File))
 	} else if err := setup.Systemctl(ctx, "restart"); err != nil {
 		return fmt.Errorf("%w\n%s", err, cli.Translate(a.cmd, "cluster.see_log"))
 	}

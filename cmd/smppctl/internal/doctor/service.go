@@ -15,8 +15,8 @@ import (
 	"smppbridge/cmd/internal/nodefiles"
 	"smppbridge/cmd/internal/runas"
 	"smppbridge/cmd/internal/unit"
-	"smppbridge/cmd/internal/wording"
 	"smppbridge/configs"
+	"smppbridge/configs/shell"
 )
 
 // A Service is the systemd service that runs a node.
@@ -69,7 +69,7 @@ func (s *Service) shareSecretCommand(file string) string {
 
 // targetWord returns the shell word for the place that path leads to. A command that changes an owner
 // must show what it changes.
-func targetWord(path string) string { return wording.ShellWord(unit.Resolve(path)) }
+func targetWord(path string) string { return shell.Quote(unit.Resolve(path)) }
 
 // checkServiceState reports a service that does not stay up, whatever the cause.
 func (d *doctor) checkServiceState() {
@@ -103,7 +103,7 @@ func (d *doctor) checkService() {
 	unprepared := d.Service.Unit.Unprepared()
 	for _, dir := range unprepared {
 		d.add(Fail, "disk", d.sprintf("%s is a mount point or a link, and the service is not set up for it", dir),
-			d.sprintf("Run: %s", wording.ShellWord(d.Service.Unit.SetupScript())))
+			d.sprintf("Run: %s", shell.Quote(d.Service.Unit.SetupScript())))
 	}
 	if d.Service.User.Try(func() {}) != nil {
 		d.add(Warn, "configuration", d.sprintf("the files were not tried as the service's user"), d.sprintf("Run this command with sudo."))
@@ -212,7 +212,7 @@ func (d *doctor) tryFile(result, file string, access uint32) {
 	case d.Service.Unit.Hides(file):
 		advice = d.sprintf(hiddenAdvice)
 	case parent != "":
-		advice = d.sprintf(parentAdvice, wording.ShellWord(parent))
+		advice = d.sprintf(parentAdvice, shell.Quote(parent))
 	case !d.denied(file, access):
 		return
 	case info.IsDir(), access == unix.X_OK:
@@ -243,7 +243,7 @@ func (d *doctor) tryFolder(result, dir string) bool {
 	case u.Hides(dir):
 		advice = d.sprintf(hiddenAdvice)
 	case parent != "":
-		advice = d.sprintf(parentAdvice, wording.ShellWord(parent))
+		advice = d.sprintf(parentAdvice, shell.Quote(parent))
 	case closed:
 		advice = d.folderAdvice(dir)
 	case u.Protects(dir):

@@ -147,8 +147,8 @@ func (tt serviceCase) check(t *testing.T, user runas.User) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() { shell(t, dir, `chmod -R u+rwX . && rm -r "$PWD"`) })
-	shell(t, dir, serviceFolder+tt.damage)
+	t.Cleanup(func() { runInShell(t, dir, `chmod -R u+rwX . && rm -r "$PWD"`) })
+	runInShell(t, dir, serviceFolder+tt.damage)
 	d := doctor{Options: Options{File: filepath.Join(dir, "node.yaml"), Service: &Service{
 		Unit:     unit.Parse(fmt.Sprint("systemd ", tt.systemd), strings.NewReplacer("../", "../", "./", dir+"/").Replace(tt.unit)),
 		User:     user,
@@ -214,7 +214,7 @@ func TestStoppedNodeOfAnotherUserIsLeftAlone(t *testing.T) {
 // A chown for the service would take the files away from a node that something else runs.
 func TestOnlyTheServicesNodeGetsAChown(t *testing.T) {
 	dir := t.TempDir()
-	shell(t, dir, serviceFolder)
+	runInShell(t, dir, serviceFolder)
 	for _, active := range []bool{true, false} {
 		service := &Service{Unit: unit.Parse("systemd 219", ""), User: runas.User{ID: os.Geteuid()}, Active: active}
 		d := doctor{Options: Options{File: filepath.Join(dir, "node.yaml"), Service: service}}
@@ -280,7 +280,7 @@ func TestAdviceForASecretLetsTheServiceStart(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			dir := unit.Resolve(t.TempDir())
-			shell(t, dir, openFiles+tt.change)
+			runInShell(t, dir, openFiles+tt.change)
 			d := doctor{Options: Options{File: filepath.Join(dir, "node.yaml"), Service: &Service{
 				Unit:     unit.Parse(fmt.Sprint("systemd ", tt.systemd), ""),
 				User:     runas.User{Group: 4242424},
@@ -326,7 +326,7 @@ func TestServiceOfAUnit(t *testing.T) {
 		t.Skip(err)
 	}
 	dir := t.TempDir()
-	shell(t, dir, `printf '#!/bin/sh\n[ "$2" = is-enabled ]\n' >systemctl; chmod +x systemctl`)
+	runInShell(t, dir, `printf '#!/bin/sh\n[ "$2" = is-enabled ]\n' >systemctl; chmod +x systemctl`)
 	t.Setenv("PATH", dir)
 	with := func(lines string) *Service {
 		return serviceOf(unit.Parse("systemd 252", "ExecStart=/opt/smppbridged\n"+lines))
@@ -345,7 +345,7 @@ func TestServiceOfAUnit(t *testing.T) {
 	}
 }
 
-func shell(t *testing.T, dir, script string) {
+func runInShell(t *testing.T, dir, script string) {
 	t.Helper()
 	cmd := exec.Command("sh", "-ec", script)
 	cmd.Dir = dir

@@ -22,7 +22,7 @@ func NewJournal() *cobra.Command {
 		Short: "Show the journal's days, size and gaps, and whether the nodes agree",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			show := func(out io.Writer, s *journal.Status) error { return printJournal(out, cli.ScreenLanguage(cmd), s) }
+			show := func(out io.Writer, s *journal.Status) error { return printJournal(out, cli.TerminalLanguage(cmd), s) }
 			return cli.Show(cmd, f, adminapi.GetJournal, show, nil)
 		},
 	}
@@ -111,7 +111,7 @@ func BackUpJournal(cmd *cobra.Command, node adminapi.Client, dir string) error {
 		return progress.Of(resp.Body), nil
 	}}
 	err = b.Update(s.Inventory)
-	words := cli.ScreenLanguage(cmd)
+	words := cli.TerminalLanguage(cmd)
 	for _, g := range s.Missing {
 		cmd.PrintErrln(words.Sprintf("smppctl: warning: the node's journal has a gap from %s", gapPeriod(words, g)))
 	}

@@ -74,7 +74,7 @@ func printWordings(cmd *cobra.Command, wordings ...adminapi.KeptWording) error {
 			words.Text("kept.state."+w.State), words.KeptCause(w.KeptState)))
 		table.Rowf("  %s", words.Text("staff.label", words.KeptStep(w.KeptState)))
 		if w.Mixed {
-			table.Rowf("  %s", cli.TerminalOrPipe(out, words.Text("kept.older"), words.Text("kept.mixed")))
+			table.Rowf("  %s", words.Text("kept.older"))
 		} else if w.Wording != "" {
 			table.Rowf("  %s", strconv.QuoteToGraphic(w.Wording))
 		}

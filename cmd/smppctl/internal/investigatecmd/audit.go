@@ -33,7 +33,7 @@ A failed action has a second entry, with its HTTP status. A terminal shows only 
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			write := map[cli.Format]func(io.Writer, []adminapi.AuditEntry) error{
-				cli.FormatTable: auditTable{cli.ScreenLanguage(cmd)}.write, cli.FormatCSV: writeAuditCSV, cli.FormatJSONL: writeAuditJSON,
+				cli.FormatTable: auditTable{cli.TerminalLanguage(cmd)}.write, cli.FormatCSV: writeAuditCSV, cli.FormatJSONL: writeAuditJSON,
 			}[style]
 			end, err := humantime.Parse(before, time.Now())
 			if err != nil {

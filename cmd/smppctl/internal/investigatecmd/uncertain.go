@@ -77,7 +77,7 @@ func printUncertain(out io.Writer, words *wording.Language, a *adminapi.Uncertai
 	}
 	table := cli.NewTableIn(out, words)
 	zone, suffix := cli.TableZone(out)
-	queryColumns := cli.TextOrPiped(out, words, words.Sprintf("NEXT_QUERY\tIF_NOT_FOUND\tBATCH_SIZE"), "ASKED\tTHEN\tCALL")
+	queryColumns := cli.StableCell(out, words, words.Sprintf("NEXT_QUERY\tIF_NOT_FOUND\tBATCH_SIZE"), "ASKED\tTHEN\tCALL")
 	table.Header(strings.Split(words.Sprintf("MESSAGE_ID\tACCOUNT\tPHONE\tCLASS\tROUTE\tSINCE%s", suffix)+"\t"+queryColumns, "\t"))
 	for i := range a.Messages {
 		m := &a.Messages[i]

@@ -13,6 +13,7 @@ import (
 	"smppbridge/cmd/internal/wording"
 	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/cmd/smppctl/internal/numberlist"
+	"smppbridge/configs/textfile"
 )
 
 // ChunkSize limits how many phone numbers one request contains.
@@ -36,7 +37,7 @@ is imported.`,
 			if err != nil {
 				return err
 			}
-			describeList(cmd.ErrOrStderr(), cli.ScreenLanguage(cmd), list)
+			describeList(cmd.ErrOrStderr(), cli.TerminalLanguage(cmd), list)
 			if !dry {
 				if err := f.addList(cmd, list.Numbers); err != nil {
 					return err
@@ -65,7 +66,7 @@ func (f *optOutFlags) readList(cmd *cobra.Command, name string, opts numberlist.
 	opts.CountryCode = a.CountryCode
 	list, err := numberlist.Read(data, opts)
 	if err != nil {
-		return nil, cli.ScreenErrorf(cmd, "%s: %w; nothing was imported", name, err)
+		return nil, textfile.Errorf("%s: %w; nothing was imported", name, err)
 	}
 	return list, nil
 }
@@ -116,7 +117,7 @@ func (f *optOutFlags) addList(cmd *cobra.Command, numbers []numberlist.Number) e
 		}
 		n, err := f.change(cmd.Context(), req)
 		if err != nil {
-			return cli.ScreenErrorf(cmd, "lines %d to %d, with %d numbers: %w; the earlier lines were imported, and it is safe to import the file again",
+			return textfile.Errorf("lines %d to %d, with %d numbers: %w; the earlier lines were imported, and it is safe to import the file again",
 				chunk[0].Line, chunk[len(chunk)-1].Line, len(chunk), err)
 		}
 		changed += n

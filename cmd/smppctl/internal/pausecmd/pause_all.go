@@ -52,7 +52,7 @@ func pauseAll(cmd *cobra.Command, node adminapi.Client, by, reason string) error
 }
 
 func notStored(words *wording.Language) string {
-	return words.Sprintf(`This pause is not stored, so a restart can end it. To store it, run "smppctl pause all" when the cluster has a leader and cluster version 8 or later.`)
+	return words.Sprintf(`This pause is not stored, so a restart can end it. To store it, run "smppctl pause all" when the cluster has a leader.`)
 }
 
 func resumeAll(cmd *cobra.Command, node adminapi.Client) error {

@@ -19,7 +19,7 @@ func NewNotify(others ...*cobra.Command) *cobra.Command {
 Any node can become the leader and report problems, so test each node of a cluster.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			f.Node.Language = cli.ScreenLanguage(cmd).Code // A pipe gets the cause in English.
+			f.Node.Language = cli.TerminalLanguage(cmd).Code
 			if _, err := adminapi.TestNotification.Call(cmd.Context(), f.Node, adminapi.Empty{}, nil); err != nil {
 				return f.Explain(cmd, err, true)
 			}

@@ -138,7 +138,7 @@ func (f *applyFlags) change(cmd *cobra.Command) (version uint64, err error) {
 		return plan.Version, err
 	}
 	fmt.Fprint(out, plan.Diff)
-	printWarnings(cmd, warningsOf(cmd, plan))
+	printWarnings(cmd, words.WarningsBesideTodos(plan))
 	printTodos(cmd, plan)
 	if f.dryRun {
 		if cli.IsTerminal(out) {

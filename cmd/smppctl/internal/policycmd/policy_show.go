@@ -68,13 +68,9 @@ func newPolicyHistory() *cobra.Command {
 		Short: "List the newest 100 versions with time, author and reason",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			query := withCommands()
-			if f.JSON { // Scripts get only the released fields.
-				query = nil
-			}
 			return cli.Show(cmd, f, adminapi.ListPolicyVersions, func(out io.Writer, h *adminapi.PolicyHistory) error {
 				return printPolicyHistory(out, cli.TerminalLanguage(cmd), *h, 0)
-			}, query)
+			}, withCommands())
 		},
 	})
 }
@@ -96,7 +92,7 @@ func printPolicyHistory(out io.Writer, words *wording.Language, h adminapi.Polic
 func newPolicyDiff() *cobra.Command {
 	var node adminapi.Client
 	trouble := func(cmd *cobra.Command, err error) error {
-		return cli.ScreenErrorf(cmd, "%w: %w", ErrCannotCompare, err)
+		return textfile.Errorf("%w: %w", ErrCannotCompare, err)
 	}
 	cmd := &cobra.Command{
 		Use:   "diff [OLD] NEW",
@@ -115,7 +111,7 @@ The exit code is 0 if they are equal, 1 if they differ, and 2 after an error.`,
 				return nil
 			}
 			fmt.Fprint(cmd.OutOrStdout(), diff)
-			return errors.New(cli.ScreenLanguage(cmd).Text("smppctl.policies_differ"))
+			return errors.New(cli.TerminalLanguage(cmd).Text("smppctl.policies_differ"))
 		},
 	}
 	cmd.SetFlagErrorFunc(trouble)

@@ -28,7 +28,7 @@ func newPriceList() *cobra.Command {
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return cli.Show(cmd, f, adminapi.GetPrices, func(out io.Writer, prices *adminapi.Prices) error {
-				return printPrices(out, cli.ScreenLanguage(cmd), prices)
+				return printPrices(out, cli.TerminalLanguage(cmd), prices)
 			}, nil)
 		},
 	})

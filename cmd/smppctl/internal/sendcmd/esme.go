@@ -147,7 +147,7 @@ func (e *esme) next() (pdu.Body, error) {
 		resp := pdu.NewDeliverSMRespSeq(h.Seq)
 		if r := parseReceipt(p); r.id != "" && slices.Contains(e.own, r.id) {
 			e.receipts = append(e.receipts, r)
-		} else { // An older node offers the entries of the account's client too. It must keep them.
+		} else { // The node must keep what is meant for the account's client.
 			resp.Header().Status = tryLater
 		}
 		err = e.write(resp)

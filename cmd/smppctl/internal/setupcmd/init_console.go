@@ -8,6 +8,7 @@ import (
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/cmd/smppctl/internal/setup"
+	"smppbridge/configs/shell"
 )
 
 // consoleFiles returns the further files of --console.
@@ -29,6 +30,6 @@ func (s *firstSetup) sayConsole(folder *setup.Folder) {
 func (s *firstSetup) saySocket(folder *setup.Folder) {
 	socket := filepath.Join(folder.Node.DataDir, adminapi.SocketName)
 	if socket != adminapi.DefaultSocket && socket != os.Getenv(cli.HTTPEnv) {
-		s.say("other_port", cli.HTTPEnv, cli.ShellWord(socket))
+		s.say("other_port", cli.HTTPEnv, shell.Quote(socket))
 	}
 }

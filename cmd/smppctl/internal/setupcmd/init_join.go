@@ -19,6 +19,7 @@ import (
 	"smppbridge/cmd/smppctl/internal/doctor"
 	"smppbridge/cmd/smppctl/internal/enroll"
 	"smppbridge/cmd/smppctl/internal/setup"
+	"smppbridge/configs/shell"
 )
 
 const joinWithin = time.Hour
@@ -148,7 +149,7 @@ func (s *firstSetup) install(ctx context.Context, folder *setup.Folder, files []
 	}
 	s.saySocket(folder)
 	if !folder.Service || !unit.HasSystemd() {
-		s.say("start", DaemonProgram()+" run --config "+cli.ShellWord(folder.Path(setup.ConfigFile)))
+		s.say("start", DaemonProgram()+" run --config "+shell.Quote(folder.Path(setup.ConfigFile)))
 		return false, nil
 	}
 	if err := setup.Systemctl(ctx, "enable", "start"); err != nil {

@@ -19,6 +19,7 @@ import (
 	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/cmd/smppctl/internal/setup"
 	"smppbridge/configs"
+	"smppbridge/configs/shell"
 )
 
 // laterChoices are the flags whose questions only a terminal gets. Scripts pipe their answers to the
@@ -144,7 +145,7 @@ func (s *firstSetup) sayLaterSteps(folder *setup.Folder) {
 	if node.CMPP.Listen != "" {
 		s.say("cmpp", nodefiles.ReachableAddr(node.CMPP.Listen))
 	}
-	s.say("texts", cli.ShellWord(s.systemID))
+	s.say("texts", shell.Quote(s.systemID))
 }
 
 // sshTarget returns the arguments with which the user has logged in to this machine, as far as they are known.
@@ -158,8 +159,8 @@ func sshTarget() string {
 	if fields := strings.Fields(os.Getenv("SSH_CONNECTION")); len(fields) == 4 { // the client's address and port, then the server's
 		host = fields[2]
 		if fields[3] != "22" {
-			option = "-p " + cli.ShellWord(fields[3]) + " "
+			option = "-p " + shell.Quote(fields[3]) + " "
 		}
 	}
-	return option + cli.ShellWord(cmp.Or(name, "root")) + "@" + cli.ShellWord(host)
+	return option + shell.Quote(cmp.Or(name, "root")) + "@" + shell.Quote(host)
 }

@@ -156,9 +156,8 @@ func (c *coverage) count(text string) {
 func (c *coverage) print(out io.Writer, f coverageFlags) error {
 	share := func(n int) string { return fmt.Sprintf("%.1f%%", 100*float64(n)/float64(max(c.total, 1))) }
 	table := cli.NewTableIn(out, c.words)
-	figures := []any{cli.Noun("text").In(c.words).CountFor(out, c.total), c.total - c.misses, share(c.total - c.misses), c.misses}
-	table.Rowf("%s", cli.TextOrPiped(out, c.words, c.words.Sprintf("%s: %d matched (%s), %d unmatched", figures...),
-		fmt.Sprintf("%s: %d taken (%s), %d not", figures...)))
+	texts, matched := cli.Noun("text").In(c.words).Count(c.total), c.total-c.misses
+	table.Rowf("%s: %d matched (%s), %d unmatched", texts, matched, share(matched), c.misses)
 	if len(c.matched) > 0 {
 		table.Rowf("TEMPLATE\tTEXTS\tSHARE")
 	}
@@ -176,7 +175,7 @@ func (c *coverage) print(out io.Writer, f coverageFlags) error {
 			strings.Compare(a.nearest, b.nearest))
 	})
 	if len(list) > 0 {
-		table.Rowf("%s\tSHARE\tWHY\tSHAPE", cli.TextOrPiped(out, c.words, c.words.Sprintf("UNMATCHED"), "NOT TAKEN"))
+		table.Rowf("%s\tSHARE\tWHY\tSHAPE", cli.StableCell(out, c.words, c.words.Sprintf("UNMATCHED"), "NOT TAKEN"))
 	}
 	for _, m := range list[:min(len(list), max(f.shapes, 0))] {
 		table.Rowf("%d\t%s\t%s\t%s", m.count, share(m.count), m.why, m.shape)

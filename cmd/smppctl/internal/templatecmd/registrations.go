@@ -15,7 +15,7 @@ import (
 // printRegistrations prints a table of the approved SMS signatures (sender names). It shows
 // their registration state at China's three mobile carriers.
 func printRegistrations(out io.Writer, words *wording.Language, accounts []catalog.Status) error {
-	table, account := cli.NewTableIn(out, words), cli.TextOrPiped(out, words, words.Text("smppctl.cloud_account"), "account")
+	table := cli.NewTableIn(out, words)
 	for i := range accounts {
 		c := &accounts[i]
 		if c.Kind != "" { // Only Alibaba Cloud lists carrier registrations.
@@ -23,14 +23,14 @@ func printRegistrations(out io.Writer, words *wording.Language, accounts []catal
 		}
 		hasApproved := slices.ContainsFunc(c.Signatures, func(s provider.CatalogSignature) bool { return s.State.Passed() })
 		if !hasApproved {
-			table.Rowf("carrier registrations of %s %s: none (no signature is approved)", account, c.Account)
+			table.Rowf("carrier registrations of cloud account %s: none (no signature is approved)", c.Account)
 			continue
 		}
 		if len(c.Registrations) == 0 {
-			table.Rowf("carrier registrations of %s %s: unknown (the node needs the permission dysms:GetSmsSign)", account, c.Account)
+			table.Rowf("carrier registrations of cloud account %s: unknown (the node needs the permission dysms:GetSmsSign)", c.Account)
 			continue
 		}
-		table.Rowf("carrier registrations of %s %s", account, c.Account)
+		table.Rowf("carrier registrations of cloud account %s", c.Account)
 		table.Rowf("SIGNATURE\tMOBILE\tUNICOM\tTELECOM\tREASON")
 		for _, s := range c.Signatures {
 			if !s.State.Passed() {

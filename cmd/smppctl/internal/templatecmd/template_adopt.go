@@ -17,6 +17,7 @@ import (
 	"smppbridge/cmd/smppctl/internal/onboard/source"
 	"smppbridge/cmd/smppctl/internal/policycmd"
 	"smppbridge/configs"
+	"smppbridge/configs/shell"
 	"smppbridge/configs/textfile"
 )
 
@@ -68,7 +69,7 @@ func (f adoptFlags) run(cmd *cobra.Command, path string) error {
 		return err
 	}
 	defer file.Close()
-	f.Drafts = cli.ShellWord(path)
+	f.Drafts = shell.Quote(path)
 	if f.policy != "" {
 		return f.changeFile(cmd, &file.Content)
 	}
@@ -122,7 +123,7 @@ func (f adoptFlags) changeFile(cmd *cobra.Command, content *drafts.Content) erro
 	if err := f.printFindings(cmd, change, content); err != nil {
 		return err
 	}
-	added := cli.Noun("template").In(words).CountFor(out, change.Added)
+	added := cli.Noun("template").In(words).Count(change.Added)
 	result := words.Sprintf("%s: %s would be added", f.policy, added)
 	if !f.DryRun {
 		if err := change.Write(); err != nil {

@@ -107,7 +107,7 @@ func (f *draftFlags) run(cmd *cobra.Command, paths []string) error {
 		table.Rowf("Draft %d now has the signature %s.", d.ID, d.Signature)
 	}
 	table.Rowf("%s: %s added, %d unchanged. Next: smppctl template review %[1]s",
-		f.output, cli.Noun("draft").In(table.Words).CountFor(cmd.OutOrStdout(), added), len(file.Drafts)-added-len(updated))
+		f.output, cli.Noun("draft").In(table.Words).Count(added), len(file.Drafts)-added-len(updated))
 	return table.Flush()
 }
 

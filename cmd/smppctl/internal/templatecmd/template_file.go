@@ -18,6 +18,7 @@ import (
 	"smppbridge/cmd/internal/onboard/drafts"
 	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/cmd/smppctl/internal/onboard/filing"
+	"smppbridge/configs/shell"
 	"smppbridge/configs/textfile"
 )
 
@@ -67,7 +68,7 @@ To rehearse, start "aliyunsim --approve" and pass --endpoint 127.0.0.1:18080 --p
 	cmd.SetFlagErrorFunc(func(_ *cobra.Command, err error) error {
 		var unknown *pflag.NotExistError
 		if errors.As(err, &unknown) && unknown.GetSpecifiedName() == "yes" {
-			return cli.ScreenErrorf(cmd, "unknown flag: --%s; this command always asks, so a script must answer: echo yes | smppctl template file DRAFTS", unknown.GetSpecifiedName())
+			return textfile.Errorf("unknown flag: --%s; this command always asks, so a script must answer: echo yes | smppctl template file DRAFTS", unknown.GetSpecifiedName())
 		}
 		return err
 	})
@@ -93,7 +94,7 @@ func (f *apiFlags) connect(cmd *cobra.Command) (err error) {
 		if f.Keys, err = f.readKey(cmd); err != nil {
 			return errors.New(cli.Translate(cmd, "init.bad_key_file", err))
 		}
-		f.Flags = " --key-file " + cli.ShellWord(f.keyFile)
+		f.Flags = " --key-file " + shell.Quote(f.keyFile)
 	}
 	if cmd.Flags().Changed("endpoint") {
 		f.Flags += " --endpoint " + f.Endpoint
@@ -138,7 +139,7 @@ func (f *filingFlags) run(cmd *cobra.Command, args []string) (err error) {
 			return err
 		}
 		defer file.Close()
-		f.Drafts = cli.ShellWord(args[0])
+		f.Drafts = shell.Quote(args[0])
 	case f.sign.Name == "":
 		return textfile.Errorf("name a drafts file, or pass --sign")
 	}

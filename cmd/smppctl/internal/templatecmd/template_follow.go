@@ -11,6 +11,7 @@ import (
 	"smppbridge/cmd/internal/onboard/drafts"
 	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/cmd/smppctl/internal/onboard/filing"
+	"smppbridge/configs/shell"
 	"smppbridge/configs/textfile"
 )
 
@@ -45,7 +46,7 @@ func (f *followAuditFlags) run(cmd *cobra.Command, args []string) error {
 		return err
 	}
 	defer file.Close()
-	f.Out, f.Words, f.Drafts = cmd.OutOrStdout(), cli.TerminalLanguage(cmd), cli.ShellWord(args[0])
+	f.Out, f.Words, f.Drafts = cmd.OutOrStdout(), cli.TerminalLanguage(cmd), shell.Quote(args[0])
 	if f.keyFile == "" && !f.Simulator && !cmd.Flags().Changed("endpoint") {
 		err = f.followNode(cmd, file)
 	} else if err = f.connect(cmd); err == nil {

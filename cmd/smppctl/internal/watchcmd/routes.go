@@ -55,7 +55,7 @@ For accounts with "quality: prefer", a second table shows each route's share and
 // routeState returns the state of a route's circuit breaker, unless the route is paused.
 func routeState(out io.Writer, words *wording.Language, r *dispatch.RouteStatus) string {
 	if r.Stopped {
-		return cli.TextOrPiped(out, words, words.Text("routes.paused"), "stopped")
+		return cli.StableCell(out, words, words.Text("routes.paused"), "stopped")
 	}
 	return words.Label("circuit.", r.Circuit)
 }
@@ -72,7 +72,7 @@ func printRoutes(out io.Writer, words *wording.Language, a *adminapi.Routes) err
 		}
 		since := r.Since.In(zone).Format(time.DateTime)
 		if r.Stopped {
-			since = cli.TextOrPiped(out, words, "-", since) // The time belongs to the circuit, not to the pause.
+			since = cli.StableCell(out, words, "-", since) // The time belongs to the circuit, not to the pause.
 		}
 		table.Rowf("%s\t%s\t%d\t%s\t%s\t%s\t%s\t%s of %d\t%d of %d", r.Name, r.Account, r.Priority, weight, routeState(out, words, r),
 			since, cmp.Or(r.Code, "-"), rateCell(out, r.Rate), r.QPS, r.Running, r.Workers)

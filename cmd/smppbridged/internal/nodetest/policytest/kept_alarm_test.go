@@ -123,11 +123,11 @@ const (
 func TestKeptAlarmLastsUntilTheTextsAreSent(t *testing.T) {
 	onKeepingSite(t, 72*time.Hour, func(s *keepingSite) {
 		s.keep(10, ShippedText(0))
-		s.expect(seriousPost+"10 kept texts wait.*Next step: Open the console", isSerious+"10 kept texts wait.*lost at 20")
+		s.expect(seriousPost+"10 kept messages wait.*Next step: Open the console", isSerious+"10 kept messages wait.*lost at 20")
 		s.submitEach(1, func(esme *Client, phone string) { esme.MustSubmit(phone, MarkedText) })
-		s.expect(isSerious + "10 kept texts wait")
+		s.expect(isSerious + "10 kept messages wait")
 		s.sendShipped(10)
-		s.expect(allClear + "10 kept texts wait")
+		s.expect(allClear + "10 kept messages wait")
 	})
 }
 
@@ -135,7 +135,7 @@ func TestKeptAlarmStartsAtFiveGrowsAndEndsWithADiscard(t *testing.T) {
 	daemontest.SkipIfShort(t)
 	onKeepingSite(t, 72*time.Hour, func(s *keepingSite) {
 		s.keep(4, emergency)
-		s.expect(isWarning + "kept texts still wait to be sent: 4")
+		s.expect(isWarning + "kept messages still wait to be sent: 4")
 		s.keep(1, emergency)
 		s.expect(seriousPost+"5 kept", isSerious+"5 kept")
 		s.keep(15, emergency)
@@ -152,7 +152,7 @@ func TestKeptAlarmEndsWhenItsRemainderIsDiscarded(t *testing.T) {
 		s.keep(1, emergency)
 		s.expect(seriousPost+"8 kept", isSerious)
 		s.sendShipped(7)
-		s.expect(isWarning + "kept texts still wait to be sent: 1")
+		s.expect(isWarning + "kept messages still wait to be sent: 1")
 		s.discardAll()
 		s.expect(allClear + "8 kept")
 	})
@@ -165,7 +165,7 @@ func TestSecondBatchOfKeptTextsIsPosted(t *testing.T) {
 		onKeepingSite(t, 72*time.Hour, func(s *keepingSite) {
 			s.keepLong(40, ShippedText(0))
 			s.keep(leftOver, emergency)
-			waiting := fmt.Sprint(40+leftOver, " kept texts wait")
+			waiting := fmt.Sprint(40+leftOver, " kept messages wait")
 			s.expect(seriousPost+waiting, isSerious+waiting)
 			s.sendShipped(40)
 			time.Sleep(15 * time.Second)
@@ -181,11 +181,11 @@ func TestSecondBatchOfKeptTextsIsPosted(t *testing.T) {
 func TestKeptTextsThatExpireBeforeTheFirstPost(t *testing.T) {
 	daemontest.SkipIfShort(t)
 	onKeepingSite(t, 72*time.Hour, func(s *keepingSite) {
-		const lost = "at least 12 kept texts expired unsent"
+		const lost = "at least 12 kept messages expired unsent"
 		s.keep(12, emergency, validFor(1))
 		s.expect(seriousPost+lost+".*Next step: The expired texts.*only the lost", isSerious+lost)
 		s.keep(10, emergency)
-		s.expect(seriousPost+"10 kept texts wait", isSerious+"10 kept texts wait", isSerious+lost)
+		s.expect(seriousPost+"10 kept messages wait", isSerious+"10 kept messages wait", isSerious+lost)
 		s.discardAll()
 		s.StopFor(23 * time.Hour)
 		s.expect(isSerious + lost)
@@ -199,9 +199,9 @@ func TestKeptTextsThatAreDeleted(t *testing.T) {
 	daemontest.SkipIfShort(t)
 	for _, outage := range []time.Duration{57 * time.Minute, 7 * 24 * time.Hour} {
 		onKeepingSite(t, time.Hour, func(s *keepingSite) {
-			const lost = "at least 15 kept texts expired unsent"
+			const lost = "at least 15 kept messages expired unsent"
 			s.keep(15, emergency)
-			s.expect(seriousPost+"15 kept texts wait", isSerious)
+			s.expect(seriousPost+"15 kept messages wait", isSerious)
 			s.StopFor(outage)
 			time.Sleep(150 * time.Second)
 			s.expect(seriousPost+lost, isSerious+lost)
@@ -214,11 +214,11 @@ func TestKeptTextsThatAreDeleted(t *testing.T) {
 func TestFewLostTextsAreAWarningForADay(t *testing.T) {
 	daemontest.SkipIfShort(t)
 	onKeepingSite(t, 72*time.Hour, func(s *keepingSite) {
-		const lost = isWarning + "kept texts expired .* at least 4"
+		const lost = isWarning + "kept messages expired .* at least 4"
 		s.keep(4, emergency, validFor(4))
 		s.keep(4, emergency)
-		s.expect(seriousPost+"8 kept texts wait", isSerious)
-		s.expect(lost, isWarning+"kept texts still wait to be sent: 4")
+		s.expect(seriousPost+"8 kept messages wait", isSerious)
+		s.expect(lost, isWarning+"kept messages still wait to be sent: 4")
 		s.discardAll()
 		s.StopFor(23 * time.Hour)
 		s.expect(lost)
@@ -232,10 +232,10 @@ func TestBacklogThatWaversIsPostedOnce(t *testing.T) {
 	onKeepingSite(t, 72*time.Hour, func(s *keepingSite) {
 		s.keep(5, emergency, validFor(4))
 		s.keep(4, emergency)
-		s.expect(seriousPost+"9 kept texts wait", isSerious)
+		s.expect(seriousPost+"9 kept messages wait", isSerious)
 		s.expect(seriousPost+"at least 5", isSerious+"at least 5", isWarning)
 		s.keep(1, emergency)
-		s.expect(isSerious+"5 kept texts wait", isSerious+"at least 5")
+		s.expect(isSerious+"5 kept messages wait", isSerious+"at least 5")
 	})
 }
 
@@ -246,8 +246,8 @@ func TestCopiesThatFailAtDeadPhonesAreAWarning(t *testing.T) {
 		s.expect(seriousPost+"120 kept", isSerious)
 		s.Fault(aliyunsim.Fault{Kind: aliyunsim.FaultReportFail, Suffix: "0", Code: "MOBILE_NOT_ON_SERVICE"})
 		s.sendShipped(120)
-		s.expect(isWarning + "kept texts still wait to be sent: 12")
-		s.expect(isWarning + "kept texts expired .* at least 12")
+		s.expect(isWarning + "kept messages still wait to be sent: 12")
+		s.expect(isWarning + "kept messages expired .* at least 12")
 	})
 }
 
@@ -255,7 +255,7 @@ func TestCodesAreStillRefusals(t *testing.T) {
 	daemontest.SkipIfShort(t)
 	expectRefusal := func(s *keepingSite, sentence string) {
 		time.Sleep(135 * time.Second) // A restart forgets refusals until their problem has fired.
-		want := []string{seriousPost + sentence, isSerious + sentence, isWarning + "kept texts still wait to be sent: 1"}
+		want := []string{seriousPost + sentence, isSerious + sentence, isWarning + "kept messages still wait to be sent: 1"}
 		if !s.restarts {
 			want = append(want, isWarning+".* match no template")
 		}
@@ -272,6 +272,6 @@ func TestCodesAreStillRefusals(t *testing.T) {
 			time.Sleep(time.Second) // The last long text fails first, so the failures are not in a row.
 			submitLong(esme, phone, "请勿泄露，另一种验证码482913")
 		})
-		expectRefusal(s, "12 of the latest long texts were accepted but not sent")
+		expectRefusal(s, "12 of the latest concatenated messages were accepted but not sent")
 	})
 }
