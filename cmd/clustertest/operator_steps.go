@@ -144,7 +144,7 @@ func (o *operator) restoreBackup(ctx context.Context, n *node) error {
 	backUp := func(ctx context.Context) error {
 		return eventually(ctx, func() error { return n.smppctl(ctx, "cluster", "snapshot", file) })
 	}
-	resume := post(adminapi.Resume, n) // The backup has the pause too.
+	resume := post(adminapi.Resume, n) // A restored cluster is paused.
 	return inOrder(ctx, o.buildBacklog, backUp, o.sendSome(resume), empty(all...), o.recoverAt(host, "--backup", file), resume)
 }
 

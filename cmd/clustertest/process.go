@@ -70,7 +70,8 @@ func (p *process) setWrapper(command []string) {
 func (p *process) startLocked() error {
 	args := slices.Concat(p.wrapper, p.args)
 	cmd := exec.Command(args[0], args[1:]...)
-	cmd.Env = append(os.Environ(), p.env...)
+	cmd.Env = append(os.Environ(), "SMPPBRIDGE_TEST_NO_LOGIN=1") // The test's nodes have no users.
+	cmd.Env = append(cmd.Env, p.env...)
 	cmd.Stdout, cmd.Stderr = p.log, p.log
 	// A separate process group keeps the terminal's Ctrl-C from reaching the daemon.
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}

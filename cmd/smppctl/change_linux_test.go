@@ -306,7 +306,7 @@ func TestAStoppedNodeGetsItsFiles(t *testing.T) {
 	cli.Must(err)
 	defer taken.Close()
 	s.want("", "config open api --yes "+taken.Addr().String(), failure("another program"))
-	s.want("", "config open console --dry-run", outcome{says: []string{"login: required", "dry run"}})
+	s.want("", "config open console --dry-run", outcome{says: []string{"0.0.0.0:", "dry run"}})
 
 	robot, _ := s.serveRobot(0)
 	s.want(robot, "notify set --yes --daily-at 09:00", outcome{changes: "robot smppbridged.yaml", says: []string{"smppbridged run --config"}})

@@ -249,7 +249,8 @@ func (s *site) restart() bool {
 	s.stopNode()
 	var output daemontest.Log
 	daemon := exec.Command(daemontest.Program(s, "smppbridged"), "run", "--config", s.path("smppbridged.yaml"))
-	daemon.Env = append(os.Environ(), s.network...)
+	daemon.Env = append(os.Environ(), "SMPPBRIDGE_TEST_NO_LOGIN=") // The commands use the socket.
+	daemon.Env = append(daemon.Env, s.network...)
 	daemon.Stderr = io.MultiWriter(&s.log, &output)
 	if s.copies {
 		for name, content := range s.files() {

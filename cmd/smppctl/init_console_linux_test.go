@@ -21,13 +21,13 @@ func TestInitConsoleWithTheKeyOnStandardInput(t *testing.T) {
 	args[i] = "-"
 	for range 2 { // The second run repeats one that was interrupted before its last file.
 		out, err := runCommand(t, string(key), append(args, "--console")...)
-		if err != nil || !strings.Contains(out, "smppctl user add") || !strings.Contains(out, "https://") {
+		if err != nil || !strings.Contains(out, " user add admin") || !strings.Contains(out, "https://") {
 			t.Fatalf("output = %s, error = %v; want the way to a login", out, err)
 		}
 		n, err := configs.LoadNode(dir + "/smppbridged.yaml")
 		cli.Must(err)
-		if _, err := nodefiles.Check(n); err != nil || n.HTTP.Login != "required" || !n.HTTP.TLS.Used() || !strings.HasPrefix(n.HTTP.Listen, "0.0.0.0:") {
-			t.Errorf("http = %+v, %v; want TLS and a login on all addresses", n.HTTP, err)
+		if _, err := nodefiles.Check(n); err != nil || !n.HTTP.TLS.Used() || !strings.HasPrefix(n.HTTP.Listen, "0.0.0.0:") {
+			t.Errorf("http = %+v, %v; want TLS on all addresses", n.HTTP, err)
 		}
 		cli.Must(os.Remove(dir + "/policy.yaml"))
 	}

@@ -174,6 +174,55 @@ func TestFirstDay(t *testing.T) {
 	}
 }
 
+// The node runs without the tests' variable, and the test follows the lines that init prints.
+func TestFirstLogin(t *testing.T) {
+	daemontest.SkipIfShort(t)
+	t.Parallel()
+	args, dir := initArgs(t, bookshop(t), "Secret0123")
+	out, err := runCommand(t, "", append(args, "--yes")...)
+	said := regexp.MustCompile(`(?s)smppbridged (run [^\n]+).* (user add [^\n]+).*http://([^/]+)/.*SMPPCTL_HTTP=(\S+)`).FindStringSubmatch(out)
+	if err != nil || said == nil {
+		t.Fatalf("init: output = %q, error = %v", out, err)
+	}
+	start, addUser, listener, socket := said[1], said[2], said[3], said[4]
+	n := &devNode{t: t, command: func(args string) *exec.Cmd {
+		cmd := exec.CommandContext(t.Context(), "smppctl", strings.Fields(args)...)
+		cmd.Env = append(os.Environ(), "SMPPCTL_HTTP="+socket, "XDG_CONFIG_HOME="+dir)
+		return cmd
+	}}
+	whileRunning := func(noLogin, logLine string, f func()) string {
+		var log daemontest.Log
+		daemon := exec.Command(daemontest.Program(t, "smppbridged"), strings.Fields(start)...)
+		daemon.Env = append(os.Environ(), "SMPPBRIDGE_TEST_NO_LOGIN="+noLogin)
+		daemon.Stderr = &log
+		n.check(daemon.Start())
+		defer daemon.Wait()
+		defer daemon.Process.Kill()
+		for deadline := time.Now().Add(time.Minute); !strings.Contains(log.String(), logLine); <-time.After(20 * time.Millisecond) {
+			if time.Now().After(deadline) {
+				t.Fatalf("the log lacks %q:\n%s", logLine, log.Tail())
+			}
+		}
+		f()
+		return log.String()
+	}
+
+	wantParts(t, whileRunning("1", "node started", func() { n.run("status --http " + listener) }), "needs no login")
+	whileRunning("", "node started", func() {
+		wantParts(t, fmt.Sprint(runCommand(t, "", "policy", "show", "--http", listener)), "401", "user add")
+		password := regexp.MustCompile(`password (\w+)`).FindStringSubmatch(n.run(addUser))[1]
+		wantParts(t, n.run("policy show"), `signatures: ["青禾书店"] #`)
+		login := n.command("login admin --http " + listener)
+		login.Stdin = strings.NewReader(password + "\n")
+		n.check(login.Run())
+		n.run("policy show --http " + listener)
+	})
+	n.check(os.RemoveAll(dir + "/data"))
+	whileRunning("", "has run before", func() {
+		wantParts(t, fmt.Sprint(runCommand(t, "", "status", "--ready", "--http", socket)), dir+"/has-data")
+	})
+}
+
 func TestInitAnswers(t *testing.T) {
 	t.Parallel()
 	abroad := aliyunsim.Template{Code: "SMS_480010003", Content: "Your code is ${code}.", Type: aliyunsim.TypeInternational}

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"smppbridge/bridge/aliyun/aliyunsim"
+	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/daemontest"
 	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/smpp"
@@ -137,7 +138,9 @@ func newMigration(t *testing.T) *migration {
 		"port = 2776", "port = "+centrePort, "smsc.example.com:2775", smsc.addrs["SMPP"])
 	m.reportURL = "http://" + callback + "/callback/" + migrationSecret + "/smsreport"
 	daemontest.Program(t, "smppctl") // The daemon's folder may hold an outdated one.
-	m.env = []string{"PATH=" + filepath.Dir(daemontest.Program(t, "smppbridged")) + ":" + os.Getenv("PATH"), "HOME=" + m.dir, cli.HTTPEnv + "=" + admin}
+	// smppctl finds the socket by itself only if the node has the default address.
+	socket := filepath.Join(m.dir, "data", adminapi.SocketName)
+	m.env = []string{"PATH=" + filepath.Dir(daemontest.Program(t, "smppbridged")) + ":" + os.Getenv("PATH"), "HOME=" + m.dir, cli.HTTPEnv + "=" + socket}
 	for name, content := range map[string]string{
 		"kannel.conf":      m.readWithAddresses("testdata/migration/kannel.conf"),
 		"smpplogins.txt":   m.readWithAddresses("testdata/migration/smpplogins.txt"),

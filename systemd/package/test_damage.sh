@@ -41,6 +41,20 @@ check_old_data
 step "state.db repairs a damaged Raft log"
 damage raft/wal/wal-meta.db
 commands_for '`raft/` of a single node' | sh -ex
+smppctl pauses | grep "smppbridged recover"
+smppctl resume all
 check_old_data
+
+step "a node that has lost its data directory waits"
+wait_for grep -q DELIVRD /var/log/smppbridge/messages.log
+systemctl stop smppbridged
+rm -rf /var/lib/{,private/}smppbridge
+systemctl start smppbridged
+wait_for logged "this node has run before"
+if ready; then false; fi
+systemctl stop smppbridged
+remove_data
+systemctl start smppbridged
+send
 systemctl stop smppbridged
 smppctl doctor --offline >/dev/null

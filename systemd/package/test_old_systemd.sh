@@ -42,6 +42,7 @@ chmod 0600 $etc/access_key
 smppbridged recover --backup /root/backup --yes
 smppbridged run 2>by-root.log &
 wait_for ready
+smppctl resume all
 kill -9 $!
 wait $! || true
 [ -z "$(find /var/lib/smppbridge/ ! -user smppbridge)" ]

@@ -93,6 +93,7 @@ func (n *node) kill() {
 func (n *node) loseData() {
 	n.kill()
 	must(n.t, os.RemoveAll(n.dir+"/data"))
+	must(n.t, os.RemoveAll(n.dir+"/has-data")) // Otherwise the node would wait.
 	n.launch()
 }
 

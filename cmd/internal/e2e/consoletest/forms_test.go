@@ -106,7 +106,7 @@ func TestOperatorAddsAnAccountAndChangesItsPassword(t *testing.T) {
 		b.see("#fault", b.say("IP allowlist:", "请输入 IP 地址或网段"))
 		b.checkForm()
 		b.retype("[aria-invalid]", "127.0.0.1")
-		n.changes(0, []string{"system_id: crm", "password_hash", `bind: {from: ["127.0.0.1"]}`, "sign_name: 阿里云测试", "ton_1: national"}, func() { b.follow("main button", add) })
+		n.changes(0, []string{"system_id: crm", "password_hash", `bind: {from: ["127.0.0.1"]}`, "sign_name: 阿里云测试", "signatures: [阿里云测试]", "ton_1: national"}, func() { b.follow("main button", add) })
 		b.see(".copies", n.Addr("SMPP"))
 		b.checkForm()
 
@@ -133,7 +133,9 @@ func TestOperatorAddsAnAccountAndChangesItsPassword(t *testing.T) {
 		n.ctl("resume", "account", "crm")
 		must(t, old.Wait())
 		must(t, n.client("crm", password, "13800138001").Run())
-		n.changes(0, []string{"old_password_hash"}, func() { b.confirm(b.say("Undo", "撤回")) })
+		if strings.Contains(eval[string](b, `document.querySelector("main").innerText`), b.say("Undo version", "撤回第")) {
+			t.Error("the page offers to undo the revocation")
+		}
 	})
 }
 

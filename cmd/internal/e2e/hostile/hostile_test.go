@@ -287,7 +287,7 @@ func startHostile(t *testing.T) *attackTarget {
 	h.daemon = exec.Command(binary, "run", "--config", filepath.Join(h.dir, "node.yaml"))
 	// The measured heap includes garbage. With the daemon's default GOGC, a password hash that
 	// survives one slow collection adds five times its 19 MiB.
-	h.daemon.Env = append(os.Environ(), "GOGC=100")
+	h.daemon.Env = append(os.Environ(), "GOGC=100", "SMPPBRIDGE_TEST_NO_LOGIN=1")
 	h.daemon.Stderr = h.logs
 	if err := h.daemon.Start(); err != nil {
 		t.Fatal(err)

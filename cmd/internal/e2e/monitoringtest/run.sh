@@ -3,6 +3,7 @@
 # and child processes end with it. With OPTIONAL=1, a machine without namespaces is no error.
 set -eu
 PATH=$PATH:/usr/sbin
+export SMPPBRIDGE_TEST_NO_LOGIN=1 # The tests' nodes have no users.
 for program in prometheus promtool prometheus-alertmanager amtool haproxy nginx keepalived curl zabbix_js node ip ss; do
 	command -v $program >/dev/null || { echo "$program is missing: apt-get install prometheus prometheus-alertmanager haproxy nginx keepalived curl zabbix-server-pgsql npm iproute2"; exit 1; }
 done

@@ -15,6 +15,9 @@ var (
 	metricType  = regexp.MustCompile(`^# TYPE (smppbridge_\w+) (\w+)`)
 )
 
+// removedMetrics lists the metrics of the newest release whose removal upgrade.md announces.
+var removedMetrics = []string{"smppbridge_admin_open"}
+
 // scraped maps the name of each metric to its type and the names of its labels.
 type scraped map[string]map[string]bool
 
@@ -48,7 +51,7 @@ func compareMetrics(t *testing.T, old build, before scraped, now *node) {
 	t.Helper()
 	released := slices.Concat(old.declaredMetrics(t), slices.Collect(maps.Keys(before)))
 	slices.Sort(released)
-	released = slices.Compact(released)
+	released = slices.DeleteFunc(slices.Compact(released), func(name string) bool { return slices.Contains(removedMetrics, name) })
 	declared := now.build.declaredMetrics(t)
 	var gone []string
 	complete := func() bool { // Some metrics appear after the first round of a background task.

@@ -178,8 +178,9 @@ func (s *site) machine(number int) *machine {
 	return m
 }
 
+// run starts a command on the machine. Each machine has its own home, where a node links its socket.
 func (m *machine) run(stdin string, command ...string) *process {
-	return m.start(stdin, "nsenter", append([]string{"--net=" + m.netns}, command...)...)
+	return m.start(stdin, "nsenter", append([]string{"--net=" + m.netns, "env", "HOME=" + m.dir + "-home"}, command...)...)
 }
 
 func (m *machine) config() string { return filepath.Join(m.dir, "smppbridged.yaml") }

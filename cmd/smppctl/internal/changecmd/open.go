@@ -15,7 +15,7 @@ import (
 )
 
 const openHelp = `Open the HTTP API, the CMPP port or the web console. ADDRESS is a port, a host or both. The default is
-the configured port, or else the usual one, for other hosts too. The console then requires a login.
+the configured port, or else the usual one, for other hosts too.
 
 A port for other hosts gets HTTPS, with a self-signed certificate for this machine's addresses and each
 --name. Loopback, CMPP and --insecure stay without TLS. Existing TLS and proxy settings never change.`

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"smppbridge/cmd/internal/nodefiles"
-	"smppbridge/configs"
 )
 
 // These are the files of the admin listener's certificate.
@@ -18,18 +17,17 @@ const (
 	consoleKeyFile  = "console_key"
 )
 
-// OpenConsole lets other hosts reach the admin listener, over TLS and only with a login. It returns
+// OpenConsole lets other hosts reach the admin listener over TLS. It returns
 // the files to write before those of Files.
 func (f *Folder) OpenConsole() ([]File, error) {
 	if f.config == nil {
-		if f.Node.HTTP.Login == configs.LoginRequired && f.Node.HTTP.TLS.Used() { // from an interrupted run
+		if f.Node.HTTP.TLS.Used() { // from an interrupted run
 			return nil, nil
 		}
 		return nil, &Conflict{"console", f.Path(ConfigFile)}
 	}
 	e := editor{text: string(f.config)}
 	e.set("http.listen", net.JoinHostPort("0.0.0.0", portOf(f.Node.HTTP.Listen)))
-	e.set("http.login", configs.LoginRequired)
 	e.set("http.tls.cert_file", ConsoleCertFile)
 	e.set("http.tls.key_file", credentialsPrefix+consoleKeyFile)
 	edited, err := e.parse(f.Path(ConfigFile))

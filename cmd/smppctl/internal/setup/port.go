@@ -95,7 +95,7 @@ func (c *Change) OpenPort(r PortRequest) (OpenedPort, error) {
 		c.Set(opened.Key, listen)
 	}
 	if r.Port == PortConsole {
-		c.guardConsole(r.Names)
+		c.allowConsoleNames(r.Names)
 	}
 	if needsWay && r.Insecure {
 		c.editor.setYAML(policytext.Path{l.section, "insecure"}, "true")
@@ -185,11 +185,8 @@ func (l listener) checkFlags(r PortRequest, usesTLS bool) error {
 	return nil
 }
 
-// guardConsole requires a login, and lets browsers use the names.
-func (c *Change) guardConsole(names []string) {
-	if c.Old.HTTP.Login != configs.LoginRequired {
-		c.Set("http.login", configs.LoginRequired)
-	}
+// allowConsoleNames lets browsers use the names.
+func (c *Change) allowConsoleNames(names []string) {
 	known := slices.Clone(c.Old.HTTP.HostNames())
 	for _, name := range names {
 		_, notAddress := netip.ParseAddr(name)

@@ -78,9 +78,9 @@ func TestOpenPort(t *testing.T) {
 		{usesTLS, nil, api(""), "10.0.0.1:8443 tls [api.key api.crt]"},
 		{usesTLS, map[string]string{"api.key": string(key)}, api(""), "only one of"},
 		{"api: {tls: {cert_file: both.pem, key_file: both.pem}}", nil, api(""), "tls [both.pem smppbridged.yaml]"},
-		{"", nil, PortRequest{Port: PortConsole}, "0.0.0.0:9775 tls [console_key console.crt smppbridged.yaml] required []"},
+		{"", nil, PortRequest{Port: PortConsole}, "0.0.0.0:9775 tls [console_key console.crt smppbridged.yaml] []"},
 		{"http: {names: [a.example]}", nil, PortRequest{PortConsole, "127.0.0.1", []string{"A.example", "b.example", "10.0.0.1"}, false},
-			"127.0.0.1:9775 plain [smppbridged.yaml] required [a.example b.example]"},
+			"127.0.0.1:9775 plain [smppbridged.yaml] [a.example b.example]"},
 	} {
 		change, err := openPort(t, c.config, c.files, c.request)
 		got := fmt.Sprint(err)
@@ -108,7 +108,7 @@ func describePort(c *Change, port string) string {
 	for _, path := range c.Paths() {
 		names = append(names, filepath.Base(path))
 	}
-	return fmt.Sprintf("%s %s %v %s %v", l.listen, way, names, c.Node.HTTP.Login, c.Node.HTTP.HostNames())
+	return fmt.Sprintf("%s %s %v %v", l.listen, way, names, c.Node.HTTP.HostNames())
 }
 
 func TestTheCertificateNamesThisMachine(t *testing.T) {

@@ -186,7 +186,7 @@ func TestStartWithoutDataIsPostedOnce(t *testing.T) {
 		wantPosts("refusals by the robot", 2)
 		Write(t, s.Opts.Notify.URLFile, string(robot))
 		wantPosts("a start that waits", 3)
-		WantTexts(t, group.With(restore)[2], "bootstrap: true", "!cluster join")
+		WantTexts(t, group.With(restore)[2], "smppctl status --ready", "!cluster join")
 		_, reason := s.Ask(http.MethodGet, "/readyz", "")
 		WantTexts(t, reason, restore, "bootstrap: true", "!cluster join")
 	})

@@ -46,7 +46,7 @@ func TestProblemsNameTheAccountWhoseReceiptsWait(t *testing.T) {
 	InFakeTime(t, func(t *testing.T) {
 		s := StartSystem(t)
 		s.Bind("test", smpp.Transmitter).MustSubmit(Phone, "hello")
-		later := problems.New(problems.Options{Cluster: sevenHoursLater{s.Cluster}, Store: s.Store, Metrics: s.Registry, Pauses: s.Bridge.Brakes, Policy: s.PolicyInUse.Load})
+		later := problems.New(problems.Options{Cluster: sevenHoursLater{s.Cluster}, Store: s.Store, Metrics: s.Registry, Pauses: s.Bridge.Pauses, Policy: s.PolicyInUse.Load})
 		s.Eventually("the old receipt is listed as a problem", func() bool {
 			list, err := later.List(t.Context())
 			return err == nil && ListsProblem(list, "ReceiptsWait", "test")
@@ -64,7 +64,7 @@ func TestProblemsNameTheAccountWhoseReceiptsWait(t *testing.T) {
 			}
 			return &p
 		}
-		later = problems.New(problems.Options{Cluster: sevenHoursLater{s.Cluster}, Store: s.Store, Metrics: s.Registry, Pauses: s.Bridge.Brakes, Policy: sendsOnly})
+		later = problems.New(problems.Options{Cluster: sevenHoursLater{s.Cluster}, Store: s.Store, Metrics: s.Registry, Pauses: s.Bridge.Pauses, Policy: sendsOnly})
 		if list, err := later.List(t.Context()); err != nil || ListsProblem(list, "ReceiptsWait", "test") {
 			t.Errorf("problems of an account that only sends = %v, %v; want no ReceiptsWait", list.Problems, err)
 		}
