@@ -17,6 +17,9 @@ const (
 // policyCommandVersion is the first cluster version that stores the command of a policy version.
 const policyCommandVersion = 7
 
+// acceptingPolicyVersion is the first cluster version that keeps the policy version of every stored message.
+const acceptingPolicyVersion = 15
+
 // ChangePolicy is a command that adds a policy version. Unlike PutPolicy, it also stores the
 // reason for the change and deletes old policy versions. It requires cluster version 4. Its
 // result is a PolicyResult.
@@ -65,20 +68,28 @@ func applyChangePolicy(t *txn, c *ChangePolicy) *PolicyResult {
 	return r
 }
 
-// deletePolicies deletes the versions below keepFrom. It keeps the versions whose prices may
-// still be needed for bills:
+// deletePolicies deletes the versions below keepFrom. It keeps those that bills or stored messages
+// may still need:
 //
-//   - versions that were replaced recently
 //   - the version that the oldest stored message uses, and all later versions
+//   - versions that were replaced less than policyGrace before that message was accepted, or before now
+//
+// The first rule alone is not enough. A replace_sm gives the oldest message a newer version than
+// later ones have, and a joined message has the version of its first part.
 func deletePolicies(t *txn, keepFrom uint64) {
-	if _, oldest := t.bucket(bktMessages).Cursor().First(); oldest != nil {
+	neededAt := t.at
+	if key, oldest := t.bucket(bktMessages).Cursor().First(); oldest != nil {
 		d := decoder{b: oldest}
 		keepFrom = min(keepFrom, d.view().policy)
+		status, ok := t.status(Number(binary.BigEndian.Uint64(key)))
+		if ok && t.meta.clusterVersion >= acceptingPolicyVersion {
+			neededAt = min(neededAt, status.AcceptedAt)
+		}
 	}
 	first, _ := t.bucket(bktPolicy).Cursor().First()
 	for v := binary.BigEndian.Uint64(first); v < keepFrom; v++ {
 		next, err := decodePolicy(v+1, t.get(bktPolicy, key8(v+1)))
-		if err != nil || t.at-next.At < policyGrace {
+		if err != nil || neededAt-next.At < policyGrace {
 			return
 		}
 		t.del(bktPolicy, key8(v))

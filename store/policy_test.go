@@ -7,7 +7,8 @@ import (
 
 func TestOldPoliciesAreDeleted(t *testing.T) {
 	for inUse, wantOldest := range map[uint64]uint64{0: 8, 3: 3} {
-		h := newest(t)
+		h := newNamed(t)
+		h.apply(&Raise{Version: acceptingPolicyVersion - 1})
 		change := func() {
 			h.apply(&ChangePolicy{PutPolicy: PutPolicy{Base: h.Policy().Version, Doc: []byte("a")}, Reason: "why", Trial: []byte("trial")})
 		}
@@ -29,6 +30,38 @@ func TestOldPoliciesAreDeleted(t *testing.T) {
 		}
 		if p, err := h.PolicyVersion(wantOldest); err != nil || p.Reason != "why" || string(p.Trial) != "trial" {
 			t.Errorf("PolicyVersion(%d) = %+v, %v; want the stored Reason and Trial", wantOldest, p, err)
+		}
+	}
+}
+
+func TestReplaceOfTheOldestMessageFreesNoPolicyInUse(t *testing.T) {
+	const inUse = 3
+	for version, wantKept := range map[uint64]bool{acceptingPolicyVersion - 1: false, acceptingPolicyVersion: true} {
+		h := newNamed(t)
+		h.apply(&Raise{Version: version})
+		change := func(times int) {
+			for range times {
+				h.apply(&ChangePolicy{PutPolicy: PutPolicy{Base: h.Policy().Version, Doc: []byte("a")}})
+			}
+		}
+		change(inUse)
+		h.now += policyGrace
+		m := message("shop")
+		m.PolicyVersion = inUse
+		oldest := h.accept(m, m)[0]
+		change(KeptPolicies)
+		m.PolicyVersion = h.Policy().Version
+		if r := h.apply(&Replace{Number: oldest, Revision: 1, Message: m}); r.(*ReplaceResult).Code != ReplaceOK {
+			t.Fatalf("result of Replace = %+v", r)
+		}
+		h.now += policyGrace
+		change(1)
+
+		if _, err := h.PolicyVersion(inUse); (err == nil) != wantKept {
+			t.Errorf("cluster version %d: error for the second message's policy = %v, want it kept: %t", version, err, wantKept)
+		}
+		if _, err := h.PolicyVersion(inUse - 1); err == nil {
+			t.Errorf("cluster version %d: a policy that no message uses was not deleted", version)
 		}
 	}
 }

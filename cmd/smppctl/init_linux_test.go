@@ -165,9 +165,15 @@ func TestFirstDay(t *testing.T) {
 
 	edited, err = os.ReadFile(dir + "/policy.yaml") // The version line has changed.
 	n.check(err)
+	// Alibaba Cloud would still send "5分钟", so other words are refused. Other punctuation is only reported.
 	n.check(os.WriteFile(dir+"/policy.yaml", []byte(strings.Replace(string(edited), "5分钟", "3分钟", 1)), 0o600))
+	apply := n.command("policy apply --yes " + dir + "/policy.yaml")
+	apply.Stderr = nil
+	refusal, _ := apply.CombinedOutput()
+	wantParts(t, string(refusal), "phones would get another text for template SMS_480010001")
+	n.check(os.WriteFile(dir+"/policy.yaml", []byte(strings.Replace(string(edited), "内有效。", "内有效！", 1)), 0o600))
 	n.run("policy apply --yes " + dir + "/policy.yaml")
-	wantParts(t, n.run(doctor), "is in force as version 3", "SMS_480010001 differs from the approved text", "5分钟")
+	wantParts(t, n.run(doctor), "is in force as version 3", "SMS_480010001 differs from the approved text", "内有效。")
 	wantParts(t, n.runWithNotes("config check "+dir+"/smppbridged.yaml"), ": ok")
 	if _, err := runCommand(t, "", args...); err == nil || !strings.Contains(err.Error(), "nothing was written") {
 		t.Errorf("a second init: error = %v, want a refusal", err)

@@ -46,7 +46,9 @@ type stopSMS struct {
 
 	isCopied bool
 	isKept   bool // the copy is that of a kept message, and so has the client's validity
-	wasSent  bool // before the first copy
+	// isCopiedAfterForget is false for a copy that was already waiting, which forget does not stop.
+	isCopiedAfterForget bool
+	wasSent             bool // before the first copy
 }
 
 const (
