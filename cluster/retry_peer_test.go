@@ -22,7 +22,7 @@ func TestEntriesWaitForAPeerThatIsAway(t *testing.T) {
 	defer from.CloseStreams()               // Close leaves the pooled connections open.
 	addr := raft.ServerAddress(freeAddr(t)) // no listener yet
 	var over atomic.Bool
-	tr := raftTransport{from, newUnreachablePeers(func(id raft.ServerID, term uint64) bool { return id != "n2" || term != 3 || over.Load() }), allSynced, nil, nil}
+	tr := raftTransport{from, newUnreachablePeers(func(id raft.ServerID, term uint64) bool { return id != "n2" || term != 3 || over.Load() }), allSynced, leadsIn(3), nil}
 	send := func(req raft.AppendEntriesRequest) error {
 		req.Term = 3
 		return tr.AppendEntries("n2", addr, &req, &raft.AppendEntriesResponse{})
@@ -107,7 +107,7 @@ func TestCommitIndexIsProven(t *testing.T) {
 			from, to := recordingPeer(t, got)
 			req := raft.AppendEntriesRequest{Term: 3, PrevLogEntry: tt.prev, Entries: tt.entries, LeaderCommitIndex: tt.commit}
 			tr := raftTransport{from, newUnreachablePeers(func(raft.ServerID, uint64) bool { return false }),
-				func() uint64 { return tt.synced }, nil, nil}
+				func() uint64 { return tt.synced }, leadsIn(3), nil}
 			if err := tr.AppendEntries("n2", to, &req, &raft.AppendEntriesResponse{}); err != nil {
 				t.Fatal(err)
 			}
@@ -162,3 +162,57 @@ func recordingPeer(t *testing.T, got chan<- uint64) (from *raft.NetworkTransport
 
 // allSynced is a stub that reports that the whole Raft log is on disk.
 func allSynced() uint64 { return math.MaxUint64 }
+
+// leadsIn is a stub for the state of a leader.
+func leadsIn(term uint64) func() (uint64, bool) {
+	return func() (uint64, bool) { return term, false }
+}
+
+// Another leader is changing the log and the state file from which a deposed leader takes its requests.
+func TestNothingIsSentAfterTheTerm(t *testing.T) {
+	got := make(chan uint64, 3)
+	from, to := recordingPeer(t, got)
+	tr := raftTransport{from, newUnreachablePeers(nil), allSynced, leadsIn(4), nil}
+	p, err := tr.AppendEntriesPipeline("n2", to)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer p.Close()
+	req := &raft.AppendEntriesRequest{Term: 3, PrevLogEntry: 7}
+	_, pipelined := p.AppendEntries(req, &raft.AppendEntriesResponse{})
+	for name, err := range map[string]error{
+		"single request": tr.AppendEntries("n2", to, req, &raft.AppendEntriesResponse{}),
+		"pipeline":       pipelined,
+		"snapshot":       tr.InstallSnapshot("n2", "127.0.0.1:0", &raft.InstallSnapshotRequest{Term: 3}, &raft.InstallSnapshotResponse{}, nil),
+	} {
+		if !errors.Is(err, errTermEnded) {
+			t.Errorf("%s: error = %v, want %v", name, err, errTermEnded)
+		}
+	}
+}
+
+// Raft reads from its own request how far it has come, and a follower must not commit beyond that.
+func TestLargeRequestIsShortenedInPlace(t *testing.T) {
+	for _, tt := range []struct {
+		sizes []int
+		want  uint64
+	}{
+		{[]int{maxRoundBytes / 2, maxRoundBytes / 2}, 2},
+		{[]int{maxRoundBytes / 2, maxRoundBytes / 2, 1}, 2},
+		{[]int{1, maxRoundBytes}, 1},
+		{[]int{2 * maxRoundBytes, 1}, 1},
+	} {
+		req := &raft.AppendEntriesRequest{Term: 3, PrevLogEntry: 7, LeaderCommitIndex: 100}
+		for _, size := range tt.sizes {
+			req.Entries = append(req.Entries, &raft.Log{Data: make([]byte, size)})
+		}
+		sent, err := raftTransport{synced: allSynced, state: leadsIn(3)}.prepare(req)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if uint64(len(req.Entries)) != tt.want || len(sent.Entries) != len(req.Entries) || sent.LeaderCommitIndex != 7+tt.want {
+			t.Errorf("sizes %v: Raft sees %d entries, and %d are sent with the commit index %d; want %d entries",
+				tt.sizes, len(req.Entries), len(sent.Entries), sent.LeaderCommitIndex, tt.want)
+		}
+	}
+}

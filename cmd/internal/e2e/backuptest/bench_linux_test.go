@@ -14,7 +14,7 @@ import (
 	"smppbridge/smpp/smpptest"
 )
 
-var largeState = flag.Int64("megabytes", 1000, "the size of the larger state in BenchmarkBackup")
+var largeState = flag.Int64("megabytes", 1000, "the size of the state in BenchmarkTransfer, and of the larger one in BenchmarkBackup")
 
 // BenchmarkBackup measures a client's submits and the node's memory during a backup. The smaller
 // state shows whether the memory grows with the size.
@@ -27,7 +27,9 @@ func BenchmarkBackup(b *testing.B) {
 	n.smppctl("pause", "route", "main")
 	for _, megabytes := range []int64{*largeState / 4, *largeState} {
 		n.fill(megabytes * 1e6)
-		b.Run(fmt.Sprint(megabytes, "MB"), func(b *testing.B) { measure(b, n) })
+		b.Run(fmt.Sprint(megabytes, "MB"), func(b *testing.B) {
+			measure(b, n, func() error { return n.command("backup", b.TempDir()).Run() })
+		})
 		b.Run(fmt.Sprint(megabytes, "MB-test"), func(b *testing.B) { measureTest(b, n) })
 	}
 }
@@ -39,32 +41,39 @@ func (n *node) fill(size int64) {
 	}
 }
 
-func measure(b *testing.B, n *node) {
+// measure submits up to 200 messages per second during the transfer. MB-growth is what the state file
+// has gained, including those messages, and MB-copy is the temporary copy for a slow reader.
+func measure(b *testing.B, n *node, transfer func() error) {
 	esme := smpptest.Dial(b, n.smpp)
 	esme.MustBind(smpp.Transmitter, "shop", daemontest.Password)
 	size := n.status().Store.FileSize
-	proc := fmt.Sprint("/proc/", n.process.Process.Pid)
+	proc := n.proc()
 	must(b, os.WriteFile(proc+"/clear_refs", []byte("5"), 0)) // This resets VmHWM.
 	before := memory(proc, "RssAnon:")
 	peak := before
 	var waits []time.Duration
+	var copied int64
 	for b.Loop() {
-		backup := n.command("backup", b.TempDir())
 		done := make(chan error, 1)
-		go func() { done <- backup.Run() }()
+		go func() { done <- transfer() }()
 		for pace := time.Tick(5 * time.Millisecond); len(done) == 0; <-pace {
 			began := time.Now()
 			esme.Send(&smpp.SubmitSM{DestinationAddr: fmt.Sprintf("139%08d", len(waits)), ShortMessage: "hello"})
 			if header, _ := esme.Next(); header.Status != smpp.StatusOK {
-				b.Fatalf("status of a submit during the backup = %v", header.Status)
+				b.Fatalf("status of a submit during the transfer = %v", header.Status)
 			}
 			waits = append(waits, time.Since(began))
 			peak = max(peak, memory(proc, "RssAnon:"))
+			if len(waits)%20 == 0 {
+				copied = max(copied, n.temporaryCopy())
+			}
 		}
 		must(b, <-done)
 	}
 	slices.Sort(waits)
 	b.ReportMetric(float64(size)/1e6, "MB-state")
+	b.ReportMetric(float64(n.status().Store.FileSize-size)/1e6, "MB-growth")
+	b.ReportMetric(float64(copied)/1e6, "MB-copy")
 	b.ReportMetric(peak, "MB-peak")
 	b.ReportMetric(peak-before, "MB-more")
 	b.ReportMetric(memory(proc, "VmHWM:"), "MB-resident")
