@@ -121,13 +121,18 @@ func TestAnswerAfterSnapshotIsLost(t *testing.T) {
 	withAbsence(t, shortLog, func(t *testing.T, a *absence) {
 		a.outliveLog()
 		a.Crash(a.third)
-		var broken atomic.Bool
+		var received, broken atomic.Bool
 		a.returning = func(cfg *cluster.Config) {
-			cfg.BeforeAppend(sync.OnceFunc(func() {
-				a.Cut(clustertest.Reset, []int{a.leader}, []int{a.away})
-				a.Heal()
-				broken.Store(true)
-			}))
+			cfg.BeforeDiskWrite(func(kind string) {
+				if kind == cluster.SnapshotWrite {
+					received.Store(true)
+				}
+				if kind == cluster.LogWrite && received.Load() && !broken.Load() {
+					broken.Store(true)
+					a.Cut(clustertest.Reset, []int{a.leader}, []int{a.away})
+					a.Heal()
+				}
+			})
 		}
 		a.Start(a.away)
 		a.add(1)
