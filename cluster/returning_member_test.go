@@ -19,6 +19,7 @@ type absence struct {
 	*clustertest.Cluster
 	leader, away, third int
 	seq                 uint64
+	secure              bool
 	returning           func(*cluster.Config) // configures the follower when it starts again; may be nil
 }
 
@@ -26,11 +27,12 @@ type absence struct {
 func withAbsence(t *testing.T, maxLogBytes int64, test func(*testing.T, *absence)) {
 	for _, secure := range []bool{false, true} {
 		faketime.Run(t, fmt.Sprint("tls=", secure), func(t *testing.T) {
-			a := new(absence)
+			a := &absence{secure: secure}
 			certificates := newCredentials(t, newAuthority(t))
 			a.Cluster = clustertest.New(t, 3, func(cfg *cluster.Config) {
 				cfg.SegmentBytes = maxLogBytes / 8
 				cfg.MaxLogBytes = maxLogBytes
+				cfg.SnapshotRate = 128 << 10 // The test network buffers without a limit.
 				if secure {
 					certificates.tune(cfg)
 				}
@@ -90,8 +92,15 @@ func TestFollowerCatchesUpOverSlowLink(t *testing.T) {
 				for range entries.count {
 					a.add(entries.messages)
 				}
+				for range 64 { // A request that has timed out still arrives, so one must not be enough.
+					a.add(1)
+				}
 				a.Agree()
-				a.Lag(50*time.Millisecond, 0, 0)
+				lag := 100 * time.Millisecond // for each read
+				if a.secure {
+					lag /= 2 // TLS reads less at a time.
+				}
+				a.Lag(lag, 0, 0)
 				a.Start(a.away)
 				a.Agree()
 			})
@@ -151,21 +160,14 @@ func TestSlowSnapshotDoesNotEnlargeLeadersFile(t *testing.T) {
 		}
 		a.outliveLog()
 		for range 8 {
-			a.add(64) // more than the connection buffers
+			a.add(64) // The snapshot then takes over a minute.
 		}
 		a.Agree()
-		stalled := make(chan struct{})
-		resumed := make(chan struct{})
-		resume := sync.OnceFunc(func() { close(resumed) })
-		defer resume()
-		a.returning = func(cfg *cluster.Config) {
-			cfg.WhileReceiving(sync.OnceFunc(func() {
-				close(stalled)
-				<-resumed
-			}))
-		}
 		a.Start(a.away)
-		<-stalled
+		a.Eventually("the snapshot to begin", func() bool { return a.Node(a.leader).Figures().SnapshotsSent > 0 })
+		for range 3 {
+			a.add(64) // uses up the free pages, which bbolt would recycle
+		}
 		for seq := range uint64(600) {
 			a.Propose(acceptCommand("y", seq+1, "meanwhile"))
 			time.Sleep(100 * time.Millisecond)
@@ -174,7 +176,6 @@ func TestSlowSnapshotDoesNotEnlargeLeadersFile(t *testing.T) {
 		if other := a.Store(a.third).Figures().FileSize; got > other*3/2 {
 			t.Errorf("size of the leader's file = %d, want about the %d of the other node", got, other)
 		}
-		resume()
 		a.Agree()
 		a.wantOneSnapshot(t)
 	})
