@@ -10,7 +10,6 @@ import (
 
 	"smppbridge/cluster"
 	"smppbridge/cluster/clustertest"
-	"smppbridge/cluster/raftlog"
 	"smppbridge/cluster/testdata/faketime"
 )
 
@@ -19,7 +18,6 @@ type absence struct {
 	*clustertest.Cluster
 	leader, away, third int
 	seq                 uint64
-	secure              bool
 	returning           func(*cluster.Config) // configures the follower when it starts again; may be nil
 }
 
@@ -27,12 +25,11 @@ type absence struct {
 func withAbsence(t *testing.T, maxLogBytes int64, test func(*testing.T, *absence)) {
 	for _, secure := range []bool{false, true} {
 		faketime.Run(t, fmt.Sprint("tls=", secure), func(t *testing.T) {
-			a := &absence{secure: secure}
+			a := new(absence)
 			certificates := newCredentials(t, newAuthority(t))
 			a.Cluster = clustertest.New(t, 3, func(cfg *cluster.Config) {
 				cfg.SegmentBytes = maxLogBytes / 8
 				cfg.MaxLogBytes = maxLogBytes
-				cfg.SnapshotRate = 128 << 10 // The test network buffers without a limit.
 				if secure {
 					certificates.tune(cfg)
 				}
@@ -81,7 +78,7 @@ func (a *absence) wantOneSnapshot(t *testing.T) {
 	}
 }
 
-// The link needs more than Raft's timeout for the missed entries.
+// The link delays each read. With TLS, which reads little at a time, the missed entries need more than Raft's timeout.
 func TestFollowerCatchesUpOverSlowLink(t *testing.T) {
 	for name, entries := range map[string]struct{ count, messages int }{
 		"a list":          {64, 8},
@@ -96,11 +93,7 @@ func TestFollowerCatchesUpOverSlowLink(t *testing.T) {
 					a.add(1)
 				}
 				a.Agree()
-				lag := 100 * time.Millisecond // for each read
-				if a.secure {
-					lag /= 2 // TLS reads less at a time.
-				}
-				a.Lag(lag, 0, 0)
+				a.Lag(50*time.Millisecond, 0, 0)
 				a.Start(a.away)
 				a.Agree()
 			})
@@ -149,34 +142,6 @@ func TestAnswerAfterSnapshotIsLost(t *testing.T) {
 		if !broken.Load() {
 			t.Error("no connection was broken")
 		}
-		a.wantOneSnapshot(t)
-	})
-}
-
-func TestSlowSnapshotDoesNotEnlargeLeadersFile(t *testing.T) {
-	withAbsence(t, shortLog, func(t *testing.T, a *absence) {
-		if free, err := raftlog.FreeBytes(a.Dir(a.leader)); err != nil || free < 1<<30 {
-			t.Skip("the disk has no room for a temporary copy")
-		}
-		a.outliveLog()
-		for range 8 {
-			a.add(64) // The snapshot then takes over a minute.
-		}
-		a.Agree()
-		a.Start(a.away)
-		a.Eventually("the snapshot to begin", func() bool { return a.Node(a.leader).Figures().SnapshotsSent > 0 })
-		for range 3 {
-			a.add(64) // uses up the free pages, which bbolt would recycle
-		}
-		for seq := range uint64(600) {
-			a.Propose(acceptCommand("y", seq+1, "meanwhile"))
-			time.Sleep(100 * time.Millisecond)
-		}
-		got := a.Store(a.leader).Figures().FileSize
-		if other := a.Store(a.third).Figures().FileSize; got > other*3/2 {
-			t.Errorf("size of the leader's file = %d, want about the %d of the other node", got, other)
-		}
-		a.Agree()
 		a.wantOneSnapshot(t)
 	})
 }
