@@ -58,6 +58,7 @@ func prepare(b *testing.B) string {
 	}
 	data := filepath.Join(dir, fmt.Sprint(*largeState, "MB"))
 	if _, err := os.Stat(data); err == nil {
+		updateClock(b, data)
 		return data
 	}
 	n := startNode(b, withoutJournal)
@@ -67,6 +68,19 @@ func prepare(b *testing.B) string {
 	must(b, os.Remove(n.dir+"/data/admin.sock"))
 	copyData(b, data, n.dir+"/data")
 	return data
+}
+
+// updateClock runs a node on old data once. Otherwise each node would distrust its clock for a minute.
+func updateClock(b *testing.B, data string) {
+	n := newNode(b, "n1", withoutJournal)
+	target, err := filepath.Abs(data)
+	must(b, err)
+	must(b, os.Symlink(target, n.dir+"/data"))
+	n.launch()
+	n.await("status", "--ready")
+	n.smppctl("pause", "route", "main") // stores the time
+	n.kill()
+	must(b, os.Remove(data+"/admin.sock"))
 }
 
 // copyData keeps the modes, and leaves the disk no writes for later.
@@ -144,7 +158,7 @@ func newMember(b *testing.B, n *node, rate float64) func() error {
 		}
 	})
 	member.launch()
-	eventually(b, "the member has started", func() bool { return strings.Contains(member.log.String(), "waits to be joined") })
+	eventually(b, "the member has started", func() bool { return strings.Contains(member.log.String(), "must be joined") })
 	return func() error {
 		join := n.command("cluster", "join", "n2", link.Addr().String())
 		if err := join.Start(); err != nil {
