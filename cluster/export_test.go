@@ -48,6 +48,9 @@ func (c *Config) BeforeStableWrite(f func()) {
 	}
 }
 
+// Compact starts a compaction of n's log, and waits for it.
+func (n *Node) Compact() error { return n.compact() }
+
 // BreakLog makes all further appends to n's log fail.
 func (n *Node) BreakLog() error { return n.wal.WAL.Close() }
 
