@@ -67,6 +67,7 @@ func (t *txn) beginMember(a *BeginAttempt, m *BeginMember, id AttemptID, record 
 	}
 	_, v := t.message(m.Number)
 	account := string(v.account) // a copy, as later writes may invalidate v
+	keepsPrints := v.flags&hasParts != 0 && isWholeKeepFailed(v.flags)
 	if v.expires > 0 && v.expires <= t.at {
 		return refused // The store command Close will end this expired message.
 	}
@@ -88,6 +89,9 @@ func (t *txn) beginMember(a *BeginAttempt, m *BeginMember, id AttemptID, record 
 	next := status
 	next.State, next.Attempt, next.Tries = StateSending, id, min(status.Tries, 254)+1
 	next.Action, next.DueAt, next.Err, next.Booked = ActionCall, a.CallBy, "", false
+	if keepsPrints {
+		next.Prints = m.Prints
+	}
 	t.moveOf(m.Number, account, &status, next)
 	t.steps.call(a, m, &next)
 	return BegunMember{Granted: true, Limit: -1}
@@ -224,7 +228,7 @@ func (t *txn) retry(n Number, at int64) (Action, int64) {
 	if v.expires > 0 {
 		at = min(at, v.expires)
 	}
-	return v.send(), at
+	return t.sendAction(&v), at
 }
 
 // refundMember subtracts a message from the rate limit counters of its phone number. It is used

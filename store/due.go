@@ -158,7 +158,7 @@ func firstDue(c *bolt.Cursor, prefix []byte, after int64) (at int64, ok bool) {
 type dueCounts [len(sendingActions)][]DueAccount
 
 // sendingActions are the actions that send a message, in order of priority.
-var sendingActions = [...]Action{ActionUrgent, ActionPrefer, ActionSend}
+var sendingActions = [...]Action{ActionUrgent, ActionPrefer, ActionSend, ActionCopy}
 
 // The method "of" returns the counts for a send action, or nil for any other action.
 func (c *dueCounts) of(a Action) []DueAccount {

@@ -21,7 +21,7 @@ const (
 	metaGap           = "gap"           // key prefix for ranges of skipped attempt numbers (see Skip)
 )
 
-// actionCount and stateCount are the sizes of arrays indexed by Action and State.
+// actionCount and stateCount are the sizes of arrays indexed by Action.counter and State.
 const (
 	actionCount = int(ActionPrefer) + 1
 	stateCount  = int(StateJoined) + 1

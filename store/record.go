@@ -30,8 +30,17 @@ const (
 	statusRepeat   = 1 << 7 // Earlier and Blocked follow the fixed fields
 )
 
+// stateHasPrints is added to the byte of Status.State if Status.Prints takes the place of Status.Whole,
+// which only a part has. So the record keeps its size.
+const stateHasPrints = 1 << 7
+
 func appendStatus(b []byte, s *Status) []byte {
-	b = append(b, byte(s.State), byte(s.Action), byte(s.Ending), s.Tries)
+	state, whole := byte(s.State), uint64(s.Whole)
+	if s.Prints != (Prints{}) {
+		state |= stateHasPrints
+		whole = uint64(s.Prints.Text)<<32 | uint64(s.Prints.Params)
+	}
+	b = append(b, state, byte(s.Action), byte(s.Ending), s.Tries)
 	var flags byte
 	if s.Counted {
 		flags |= statusCounted
@@ -60,7 +69,7 @@ func appendStatus(b []byte, s *Status) []byte {
 	b = append(b, flags)
 	b = binary.BigEndian.AppendUint32(b, s.Revision)
 	b = binary.BigEndian.AppendUint64(b, uint64(s.Attempt))
-	b = binary.BigEndian.AppendUint64(b, uint64(s.Whole))
+	b = binary.BigEndian.AppendUint64(b, whole)
 	b = binary.BigEndian.AppendUint64(b, s.Receipt)
 	b = binary.BigEndian.AppendUint64(b, uint64(s.AcceptedAt))
 	b = binary.BigEndian.AppendUint64(b, uint64(s.ChangedAt))
@@ -129,7 +138,15 @@ func decodeStatus(b []byte) (Status, error) {
 			d.fail("partner")
 		}
 	}
-	if int(s.State) >= stateCount || s.State == 0 || int(s.Action) >= actionCount {
+	if s.State&stateHasPrints != 0 {
+		if s.Whole == 0 {
+			d.fail("prints")
+		}
+		s.State &^= stateHasPrints
+		s.Prints = Prints{uint32(s.Whole >> 32), uint32(s.Whole)}
+		s.Whole = 0
+	}
+	if int(s.State) >= stateCount || s.State == 0 || s.Action > ActionCopy {
 		d.fail("state")
 	}
 	return s, d.end()

@@ -8,6 +8,8 @@ const StepsVersion = 4
 
 func (m *Begin) kind() Kind {
 	switch {
+	case m.Detailed && m.Expiring && m.Printed:
+		return KindBeginPrinted
 	case m.Detailed && m.Expiring:
 		return KindBeginExpiring
 	case m.Detailed:

@@ -187,7 +187,7 @@ func (t *txn) moveOf(n Number, account string, was *Status, s Status) {
 	if moves(was, &s) {
 		if was.Action != 0 {
 			t.del(bktDue, dueKey(was.Action, account, was.DueAt, n))
-			t.meta.due[was.Action]--
+			t.meta.due[was.Action.counter()]--
 			t.view.due.add(was.Action, account, -1)
 		}
 		if s.Action != 0 {
@@ -201,7 +201,7 @@ func (t *txn) moveOf(n Number, account string, was *Status, s Status) {
 
 func (t *txn) setDue(n Number, account string, a Action, at int64) {
 	t.put(bktDue, dueKey(a, account, at, n), nil)
-	t.meta.due[a]++
+	t.meta.due[a.counter()]++
 	t.view.due.add(a, account, 1)
 	switch {
 	case a.Sends():

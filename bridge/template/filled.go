@@ -75,3 +75,17 @@ func (s *Set) Text(code, params string) (text string, ok bool) {
 	}
 	return b.String(), true
 }
+
+// Filled replaces each ${name} in a template's wording with its value in the JSON object params, as
+// Alibaba Cloud would.
+func Filled(wording, params string) string {
+	var values map[string]string
+	if json.Unmarshal([]byte(params), &values) != nil { // the message has no parameters
+		return wording
+	}
+	pairs := make([]string, 0, 2*len(values))
+	for name, value := range values {
+		pairs = append(pairs, "${"+name+"}", value)
+	}
+	return strings.NewReplacer(pairs...).Replace(wording)
+}

@@ -49,3 +49,18 @@ func TestResendFailsIfMessagesAreLeft(t *testing.T) {
 		wantParts(t, fmt.Sprint(out, err), want)
 	}
 }
+
+func TestResendTakesLists(t *testing.T) {
+	for _, tt := range []struct{ flags, input, want string }{
+		{"--phone 1 --phone 2,3", "", `{"phones":["1","2","3"],`},
+		{"--phone -", "\ufeff1\r\n\r\n 2 \r\n", `{"phones":["1","2"],`},
+		{"--phone -", "1\n", `{"phone":"1",`},
+		{"--id a，b --phone 1", "", `{"phone":"1","ids":["a","b"],`},
+		{"--account shop --phone -", "\n", "standard input must have 1 to"},
+		{"--account shop --id ,", "", "the value is empty"},
+	} {
+		addr, requests := startFakeNode(t, "POST /v1/messages/resend", `{"count":2}`)
+		_, err := runCommand(t, tt.input, strings.Fields("resend --dry-run --http "+addr+" "+tt.flags)...)
+		wantParts(t, fmt.Sprint(*requests, err), tt.want)
+	}
+}

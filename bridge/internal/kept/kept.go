@@ -9,7 +9,6 @@ package kept
 
 import (
 	"math"
-	"slices"
 	"time"
 
 	"smppbridge/bridge/template"
@@ -43,23 +42,19 @@ func IsSingle(m *store.Message) bool {
 // A message counts as a one-time code if its class has a validity of at most codeValidity.
 const codeValidity = 30 * time.Minute
 
-// MayBeCode reports whether the class or the words of a message suggest a one-time code. The words
-// count because general classes, such as "international", can contain codes too. Such a message is
-// never resent, so it is not kept either.
-func MayBeCode(class string, rules configs.Class, words ...string) bool {
-	if validity := rules.Validity.Std(); class == configs.ClassOTP || validity > 0 && validity <= codeValidity {
+// MayBeCode reports whether a text may be a one-time code, which is neither kept nor resent. The
+// template, which may be empty, is the text's own, or the one that refuses a value of it. The words count
+// because general classes, such as "international", can contain codes too. Either text may be "".
+func MayBeCode(text string, t configs.Template, rules configs.Class) bool {
+	validity := rules.Validity.Std()
+	isShortLived := validity > 0 && validity <= codeValidity
+	if t.Class == configs.ClassOTP || rules.Urgent || isShortLived {
 		return true
 	}
-	return slices.ContainsFunc(words, template.MentionsCode)
-}
-
-// HasCode reports whether an unmatched text may be a one-time code, so that it must not be kept. The
-// template, which may be empty, is the one that refuses a value of the text.
-func HasCode(text string, nearest configs.Template, rules configs.Class) bool {
-	if rules.Urgent || MayBeCode(nearest.Class, rules, text, nearest.Text) {
+	if template.MentionsCode(text) || template.MentionsCode(t.Text) {
 		return true
 	}
-	_, _, givesCode := template.FindCode(text) // Its template would be one for codes.
+	_, _, givesCode := template.FindCode(text)
 	return givesCode
 }
 

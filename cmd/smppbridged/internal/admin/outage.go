@@ -94,7 +94,7 @@ func (s *Server) heldSince(ctx context.Context, account string) (since time.Time
 	for _, lane := range dispatch.Lanes {
 		// After an error, the other queues and the next request still tell.
 		first, _, _ := s.Store.DueOf(lane, account, store.DueCursor{}, math.MaxInt64, 1)
-		if len(first) == 0 {
+		if len(first) == 0 || lane == store.ActionCopy { // Copies are meant to wait.
 			continue
 		}
 		since = store.FromMillis(first[0].DueAt).UTC()
