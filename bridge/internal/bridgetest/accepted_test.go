@@ -101,6 +101,67 @@ func TestKeptTestReachesNoPhone(t *testing.T) {
 	})
 }
 
+func TestTestIsNoRepeatOfAKeptText(t *testing.T) {
+	for name, templates := range map[string]string{"kept too": "", "with a template": labTemplate} {
+		t.Run(name, func(t *testing.T) {
+			inKept(t, "dry_run: false", func(t *testing.T, r *rig, e *esme) {
+				n := e.accepted(labText)
+				r.putKept("dry_run: true", templates)
+				e.accepted(labText)
+				pass(time.Second)
+				r.putKept("dry_run: false", labTemplate)
+				r.wantResend(button, "1 map[] map[]", n)
+				wantRecipients(t, r.api, 1)
+			})
+		})
+	}
+}
+
+// A text that passes to a template with turned variables is wrong only if that template rewords it.
+func TestTextPassesToAnotherCode(t *testing.T) {
+	for _, tt := range []struct {
+		wording, err, resend string
+		sent                 int
+	}{
+		{turnedWording, "", "1 map[] map[]", 2},
+		{transferWording + `, approved_text: "${payee}收到${payer}的转账。"`, "", "1 map[] map[]", 2},
+		{turnedWording + approvedTransfer, errcode.TemplateEdited, "0 map[edited_template:1] map[]", 0},
+	} {
+		inTransfers(t, func(t *testing.T, r *rig, e *esme) {
+			failed := e.failed("转账：丙，丁。")
+			before := len(r.api.called())
+			r.halt(policy.PauseAccount, "any", policy.PauseHold)
+			e.accepted("转账：甲，", udh8(1, 2, 1))
+			e.accepted("乙。", udh8(1, 2, 2))
+			joined := r.state.Store.LastNumber()
+			r.putTransfers("SMS_7", "SMS_8", transferWording, tt.wording)
+			r.letGo(policy.PauseAccount, "any")
+			pass(2 * time.Second)
+			wantValue(t, "err with "+tt.wording, r.status(joined).Err, tt.err)
+			r.wantResend(again.Options{}, tt.resend, failed)
+			wantValue(t, "calls with "+tt.wording, len(r.api.called())-before, tt.sent)
+		})
+	}
+}
+
+// The lost node may have sent the message on a route without queries, whatever the account's mode is by now.
+func TestRecoveryDuringADryRunDoublesNothing(t *testing.T) {
+	lost := &lostAPI{mute: "main", sent: func(int32) ([]provider.SentSMS, error) { return nil, nil }}
+	inRig(t, func(t *testing.T, r *rig) {
+		r.node.Decide(first[*store.Begin](refused, 1<<30))
+		n := r.bind("any", smpp.Transmitter).accepted("hellothere")
+		r.setAny("dry_run: true")
+		r.recover()
+		r.node.Decide(nil)
+		r.jump(40, 30*time.Second)
+		wantValue(t, "end of the message", r.status(n).Ending, store.EndUnknown)
+		wantRecipients(t, r.api, 0)
+	}, func(c *bridge.Config) {
+		lost.api = c.Sender.(*api)
+		c.Sender = lost
+	})
+}
+
 func TestTestAndRealMessageAreNoDuplicates(t *testing.T) {
 	for name, submit := range map[string]func(*rig, *esme){
 		"ref":    func(r *rig, _ *esme) { r.post(helloRef, 200, 0) },

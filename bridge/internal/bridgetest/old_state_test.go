@@ -1,6 +1,7 @@
 package bridgetest
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -106,6 +107,28 @@ func TestMessagesBeforeASkipAreRead(t *testing.T) {
 		pass(time.Second)
 		f.at(2).bind("any", smpp.Transmitter).reaches(t, twoCountries, "mainland")
 	})
+}
+
+// The real messages of an account can be older than its dry run.
+func TestOldStateIsFoundDuringADryRun(t *testing.T) {
+	started := startedOn(t, 1, func(string) ([]provider.SentSMS, error) {
+		found := provider.Found{Known: true, Final: true, Ending: store.EndDelivered, Err: "000", DoneAt: time.Now()}
+		return []provider.SentSMS{{OutID: "sms-1-7", Template: "SMS_2", Content: "hello", Found: found}}, nil
+	})
+	switched := func(c *bridge.Config) {
+		node := c.Cluster.(*statetest.Cluster)
+		cur := node.Store.Policy()
+		doc := bytes.Replace(cur.Doc, []byte("system_id: any,"), []byte("system_id: any, dry_run: true,"), 1)
+		if _, err := node.Apply(&store.PutPolicy{Base: cur.Version, Doc: doc}); err != nil {
+			t.Error(err)
+		}
+	}
+	inRig(t, func(t *testing.T, r *rig) {
+		pass(0)
+		r.jump(24, 10*time.Second)
+		wantRecipients(t, r.api, 0)
+		wantValue(t, "end of the message", r.status(1).Ending, store.EndDelivered)
+	}, started, switched)
 }
 
 // TestOldStateSendsTheRest starts a bridge on an old copy of its store. Message 30 is still

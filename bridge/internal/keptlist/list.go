@@ -133,6 +133,7 @@ func (l *List) read(a *account) (more bool, err error) {
 			continue
 		}
 		m := newMessage(it)
+		m.isTest = l.policy.Load().IsTest(&it.Message)
 		l.describe(m, a.rules, &it.Message, &it.Status)
 		m.settled = m.settled && it.Status.Partner == 0 // Only LookupResult knows the result of two SMS.
 		m.discarded = m.unmatched && IsDiscarded(l.node.Store, m.number)

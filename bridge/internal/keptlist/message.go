@@ -23,7 +23,7 @@ type message struct {
 	number store.Number
 	phone  string
 	isCopy bool
-	isTest bool     // it was submitted under dry_run
+	isTest bool     // it was accepted during a dry run
 	ofKept bool     // it is a copy of a kept text, or of such a copy
 	copy   *message // the store accepts only one
 
@@ -73,9 +73,6 @@ func (l *List) describe(m *message, rules *policy.Account, stored *store.Message
 	m.sendAt, m.changedAt, m.ending, m.resent = stored.SendAt, s.ChangedAt, s.Ending, s.Resent
 	m.settled, m.unmatched = s.State == store.StateFinal, MayBeKept(stored, s)
 	m.isKept = m.settled && m.unmatched
-	if a := l.policy.Load().AccountOf(stored); a != nil {
-		m.isTest = a.DryRun
-	}
 
 	text, matched := Words(rules, stored), stored
 	if isLong := len(stored.Parts) > 0; text != "" && (isLong || m.unmatched) {
@@ -169,7 +166,7 @@ func (m *message) repeats(t *message, now time.Time) bool {
 	// A relative schedule moves with its submit.
 	sameSchedule := m.sendAt != 0 && (near(m.sendAt, t.sendAt) || near(m.sendAt-m.submittedAt, t.sendAt-t.submittedAt))
 	switch {
-	case m.isTest && !t.isTest:
+	case m.isTest && !t.isTest: // It reaches no phone.
 		return false
 	case (t.ownSign || m.ownSign) && t.sign != m.sign: // A new sign_name alone makes no other SMS.
 		return false

@@ -100,7 +100,7 @@ func (l *List) judge(a *account, phone string, f func(*Text)) error {
 				return err
 			}
 		}
-		if m.keys == [2]uint64{} && !m.isCopy && m.mayArrive() {
+		if m.keys == [2]uint64{} && !m.isCopy && !m.isTest && m.mayArrive() {
 			erased[m.template] = m.number
 		}
 	}
