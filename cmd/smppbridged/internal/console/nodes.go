@@ -50,7 +50,7 @@ func nodesPage(r *request) error {
 	return r.render(page{Template: "nodes.html", Title: r.t("nav.nodes"), Refresh: statusInterval, View: view})
 }
 
-// addDetails asks each node for its version and its disk. A silent or older node leaves them empty.
+// addDetails asks each node for its version and its disk. A silent node leaves them empty.
 func (t *nodeTable) addDetails(r *request) {
 	answers, _ := adminapi.ListReadiness.Call(r.Context(), shared{r, statusInterval}, adminapi.Empty{}, nil) // The table is usable without them.
 	t.Detailed = true

@@ -21,6 +21,7 @@ import (
 	"smppbridge/bridge/aliyun"
 	"smppbridge/bridge/provider"
 	"smppbridge/bridge/provider/httpcall"
+	"smppbridge/bridge/state"
 	"smppbridge/cmd/smppctl/internal/doctor"
 )
 
@@ -210,11 +211,6 @@ func (c call) lasting() bool {
 }
 
 // sleepUntil waits until the given time, or until ctx ends.
-func sleepUntil(ctx context.Context, t time.Time) {
-	select {
-	case <-time.After(time.Until(t)):
-	case <-ctx.Done():
-	}
-}
+func sleepUntil(ctx context.Context, t time.Time) { state.Sleep(ctx, time.Until(t)) }
 
 func seconds(d time.Duration) string { return strconv.Itoa(int(d.Round(time.Second).Seconds())) }

@@ -14,6 +14,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"smppbridge/bridge/state"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/nodefiles"
 	"smppbridge/cmd/smppctl/internal/cli"
@@ -116,10 +117,8 @@ func dialMachine(ctx context.Context, n newNode, token enroll.Token, events chan
 			silence.Stop()
 			events <- event{newNode: n, otherKey: true}
 		}
-		select {
-		case <-ctx.Done():
+		if !state.Sleep(ctx, votePollInterval) {
 			return nil
-		case <-time.After(votePollInterval):
 		}
 	}
 }
@@ -245,10 +244,8 @@ func (a *clusterAdd) await(ctx context.Context, done func() error) error {
 			printed, since = reason.Error(), time.Now()
 			a.say("still_waiting", reason)
 		}
-		select {
-		case <-ctx.Done():
+		if !state.Sleep(ctx, votePollInterval) {
 			return a.fail("repeat", reason)
-		case <-time.After(votePollInterval):
 		}
 	}
 }

@@ -160,3 +160,22 @@ func TestExcelsSeparatorLineDecides(t *testing.T) {
 		t.Errorf("Read(%q) = %+v, %v, want both numbers of column 2", file, list, err)
 	}
 }
+
+func TestLinesInDifferentEncodings(t *testing.T) {
+	const nameInGBK, commaInGBK = "\xcd\xf5\xc3\xf7", "\xa3\xac"
+	for _, file := range []string{
+		"欧阳张三丰李四王五，<A>\n" + nameInGBK + commaInGBK + "<B>\n",
+		"<A> # " + strings.Repeat(nameInGBK, 9) + "\n１８６１２３４５６７８\n",
+	} {
+		if got := result(file, Options{}); got != both {
+			t.Errorf("result(%q) = %s, want %s", file, got, both)
+		}
+	}
+}
+
+func TestCutUTF16IsRefused(t *testing.T) {
+	file := "\xff\xfe" + strings.Join(strings.Split("13512340000\n+85291234567", ""), "\x00")
+	if got := result(file, Options{}); !strings.Contains(got, "line 2: not text") {
+		t.Errorf("result = %s, want an error for line 2", got)
+	}
+}
