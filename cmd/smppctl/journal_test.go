@@ -28,7 +28,7 @@ const (
 
 func TestExportReadsAllPages(t *testing.T) {
 	for format, want := range map[string][]string{
-		"csv":   {"\ufeffaccepted", "\"0000001e10\t\",'=cmd\\u001b,", ",银行,", ",0.045,\n", ",cost,ref\n"},
+		"csv":   {"\ufeffaccepted", "\"0000001e10\t\",'=cmd\\u001b,", ",银行,", ",0.045,,,\n", ",cost,ref,resent_as,copy_of\n"},
 		"jsonl": {`"0000001e10"`, `"=cmd\u001b"`, `"cost":0.045`},
 		"table": {"MESSAGE_ID", "000 cancelled", `0000001e10 =cmd\u001b`},
 	} {
@@ -84,7 +84,7 @@ func TestSearchesPassFlagsAndShowFields(t *testing.T) {
 	for args, want := range map[string][]string{
 		"find": {`{"limit":100}`, `{"after":"7","limit":99}`, "2.5 s behind", "x a p t s - k\n"},
 		"find --format csv --unmasked --steps": {`{"after":"7","limit":1000,"unmasked":true,"steps":true}`,
-			"09:00:00,x,a,p,t,s,,k,", ",2026-01-05 09:00:07,g,c,r,x y,2,0.09,'=1, call: ", ",'-2+3\n"},
+			"09:00:00,x,a,p,t,s,,k,", ",2026-01-05 09:00:07,g,c,r,x y,2,0.09,'=1, call: ", ",'-2+3,,\n"},
 		"find --account a --template t --route r --class c --sign g --state Sent --limit 1": {"only the newest 1;",
 			`{"account":"a","template":"t","route":"r","class":"c","sign":"g","state":"sent","limit":1}`},
 		"count --err e --code k --id i --ref f --slower 1s --receipt w --by day,error" + period: {

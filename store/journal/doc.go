@@ -59,6 +59,8 @@
 //	found_row.go       reads rows, and merges the steps of a long message
 //	find.go            returns pages of messages
 //	find_one.go        returns one message with its steps
+//	find_related.go    returns the messages to several phones, or with several numbers
+//	results.go         reads the results that may show an outage
 //	count.go           sums messages by columns
 //	count_carrier.go   derives the carrier from a phone number
 //	count_quality.go   groups by delivery time, and compares delivery rates

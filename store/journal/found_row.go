@@ -68,7 +68,7 @@ func eachFoundRow(conn *sqlite3.Conn, where condition, order string, visit func(
 func (j *Journal) shown(row foundRow, unmasked bool) Record {
 	r := j.billed(row)
 	if r.ClientRef = j.shownRef(row.steps, r.AcceptedAt); !unmasked {
-		r.ClientRef, r.Phone, r.Text = maskRef(r.ClientRef, r.Phone), provider.MaskNumber(r.Phone), ""
+		r.ClientRef, r.Phone, r.Text = MaskRef(r.ClientRef, r.Phone), provider.MaskNumber(r.Phone), ""
 	}
 	return r
 }

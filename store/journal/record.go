@@ -32,6 +32,11 @@ type Record struct {
 	Seconds    float64        `json:"seconds,omitempty"`   // the time from acceptance to delivery
 	Text       string         `json:"text,omitempty"`      // requires both the setting journal.texts and Query.Unmasked
 	Steps      []Event        `json:"steps,omitempty"`
+
+	// These link a failed message and the copy that an operator has resent, each by its ShortRef. The
+	// journal leaves them empty, because only the state has the link.
+	ResentAs string `json:"resent_as,omitempty"`
+	CopyOf   string `json:"copy_of,omitempty"`
 }
 
 // An Event is one step in the history of a message.

@@ -89,6 +89,7 @@ func TestVerdictsOfTheOtherPages(t *testing.T) {
 		"unknown problems":      {site{problems: adminapi.Problems{Unanswered: []string{"n2"}}}, "/nodes", []string{`"verdict dim"`}},
 		"a newly silent node":   {answering("/v1/cluster", `{"members":[{"node":"n1","heard_ms":-1}]}`), "/nodes", []string{`"verdict bad"`, "0 of 1"}},
 		"a newly open circuit":  {answering("/v1/routes", `{"routes":[{"route":"r","circuit":"open"}]}`), "/routes", []string{`"verdict warn"`, "0 of 1"}},
+		"one success of two":    {answering("/v1/routes", `{"routes":[{"route":"r","circuit":"half-open"}]}`), "/routes", []string{`"verdict ok"`, "!0 of 1"}},
 		"unknown routes":        {answering("/v1/routes", `?`), "/routes", []string{`"verdict warn"`, `href="/nodes"`}},
 		"no template":           {answering("/v1/templates", `{}`), "/templates", []string{`"verdict dim"`}},
 		"a new pause, the list": {answering("/v1/brakes", `{"brakes":[{"kind":"template","name":"T"}]}`), "/templates", []string{`"verdict warn"`, `href="/templates/T"`}},

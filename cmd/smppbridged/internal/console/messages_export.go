@@ -15,7 +15,7 @@ import (
 
 const (
 	exportPageSize = 2000
-	exportColumns  = "accepted_at message_id account phone template state err code meaning sign class route segments cost ref"
+	exportColumns  = "accepted_at message_id account phone template state err code meaning sign class route segments cost ref resent_as copy_of"
 )
 
 // exportMessages streams all messages that match the request's filter as CSV, with masked phone
@@ -89,5 +89,7 @@ func exportCells(r *request, m journal.Record) []string {
 	for i, text := range texts {
 		texts[i] = spreadsheet.Text(text)
 	}
-	return slices.Concat([]string{wording.FormatTime(m.AcceptedAt, time.DateTime)}, texts, []string{strconv.FormatInt(m.Segments, 10), m.Cost.String(), spreadsheet.Text(m.ClientRef)})
+	numbers := []string{strconv.FormatInt(m.Segments, 10), m.Cost.String()}
+	ids := []string{spreadsheet.Text(m.ClientRef), spreadsheet.Text(m.ResentAs), spreadsheet.Text(m.CopyOf)}
+	return slices.Concat([]string{wording.FormatTime(m.AcceptedAt, time.DateTime)}, texts, numbers, ids)
 }

@@ -22,8 +22,8 @@ func TestAnotherMessageWithTheNumberIsNotTheStoredOne(t *testing.T) {
 	}
 	for offset, want := range map[time.Duration]bool{0: true, -time.Hour: false} {
 		r := journal.Record{Number: 1, AcceptedAt: store.FromMillis(status.AcceptedAt).Add(offset)}
-		if got := (Messages{Store: node.Store}).isStored(r); got != want {
-			t.Errorf("isStored of a record with the offset %v = %v, want %v", offset, got, want)
+		if _, _, got := (Messages{Store: node.Store}).stored(r); got != want {
+			t.Errorf("stored of a record with the offset %v = %v, want %v", offset, got, want)
 		}
 	}
 }
