@@ -8,6 +8,7 @@ import (
 
 	"smppbridge/bridge/internal/kept"
 	"smppbridge/bridge/template"
+	"smppbridge/store"
 )
 
 // An SMS text can be refused, for example because it matches no template. These constants limit
@@ -91,7 +92,11 @@ func refusalOf(err error) (r TextRefusal, addNearest func(*TextRefusal)) {
 }
 
 // ReportRefusedText counts and logs the refusal of a text. It ignores errors that are not about a text.
-func (c *Current) ReportRefusedText(account string, err error) {
+func (c *Current) ReportRefusedText(account string, err error) { c.reportRefusedText(account, err, 0) }
+
+// reportRefusedText also takes a number that identifies a stored message, or 0. Such a message can be
+// examined several times before it ends, but enters the sample only once.
+func (c *Current) reportRefusedText(account string, err error, n store.Number) {
 	r, addNearest := refusalOf(err)
 	if r.Reason == "" {
 		return
@@ -101,7 +106,7 @@ func (c *Current) ReportRefusedText(account string, err error) {
 		c.metrics.notKept.WithLabelValues(account).Inc()
 	}
 	if e, ok := errors.AsType[*textError](err); ok && c.hooks.Unmatched != nil {
-		c.hooks.Unmatched(account, e.text, 0)
+		c.hooks.Unmatched(account, e.text, n)
 	}
 	limiter := c.refusals.of(account)
 	now := c.node.Steady()

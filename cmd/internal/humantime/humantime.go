@@ -21,24 +21,48 @@ var chineseWords = strings.NewReplacer("现在", "now", "今天", "today ", "昨
 //	10:00, yesterday 10:00:30                a time of today, or of the given day
 //	2026-01-05T10:00:00Z                     RFC 3339
 func Parse(s string, now time.Time) (time.Time, error) {
+	t, _, err := parse(s, now)
+	return t, err
+}
+
+// ParseEnd is like Parse, but a day or a month means its end, which is the start of the next one.
+func ParseEnd(s string, now time.Time) (time.Time, error) {
+	t, layout, err := parse(s, now)
+	switch layout {
+	case monthLayout:
+		return t.AddDate(0, 1, 0), nil
+	case dayLayout, compactDayLayout:
+		return t.AddDate(0, 0, 1), nil
+	}
+	return t, err
+}
+
+const (
+	monthLayout      = "2006-1"
+	dayLayout        = "2006-1-2"
+	compactDayLayout = "20060102"
+)
+
+// parse also returns the layout that s has, or "" for a duration.
+func parse(s string, now time.Time) (_ time.Time, layout string, _ error) {
 	if s == "" {
-		return time.Time{}, nil
+		return time.Time{}, "", nil
 	}
 	text := strings.Join(strings.Fields(chineseWords.Replace(textfile.Fold(s))), " ")
 	if ago, ok := parseAgo(strings.ToLower(text)); ok {
-		return now.Add(-ago), nil
+		return now.Add(-ago), "", nil
 	}
 	text = withDate(strings.ToUpper(text), now.In(configs.ChinaTime))
 	text = strings.NewReplacer("/", "-", "T", " ").Replace(text)
 	for _, layout := range []string{
-		"2006-1", "2006-1-2", "20060102", "2006-1-2 15:04", "2006-1-2 15:04:05",
+		monthLayout, dayLayout, compactDayLayout, "2006-1-2 15:04", "2006-1-2 15:04:05",
 		"2006-1-2 15:04Z07:00", "2006-1-2 15:04:05Z07:00", "2006-1-2 15:04:05Z0700", "2006-1-2 15:04:05 Z0700",
 	} {
 		if t, err := time.ParseInLocation(layout, text, configs.ChinaTime); err == nil {
-			return t, nil
+			return t, layout, nil
 		}
 	}
-	return time.Time{}, fmt.Errorf("%q is neither a time such as today, yesterday, 10:00, 2026-11-21 or "+
+	return time.Time{}, "", fmt.Errorf("%q is neither a time such as today, yesterday, 10:00, 2026-11-21 or "+
 		"2026-11-21T20:15:00+08:00 nor a duration such as 30m or 7d", s)
 }
 

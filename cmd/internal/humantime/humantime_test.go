@@ -5,6 +5,19 @@ import (
 	"time"
 )
 
+func TestParseEnd(t *testing.T) {
+	now := time.Date(2026, 1, 4, 18, 0, 0, 0, time.UTC)
+	for text, want := range map[string]string{
+		"2026-01-31": "2026-02-01", "2026/1/31": "2026-02-01", "20260131": "2026-02-01", "2026-12": "2027-01-01",
+		"昨天": "today", "2026-01-31 00:00": "2026-01-31", "30m": "30m", "": "",
+	} {
+		got, err := ParseEnd(text, now)
+		if end, _ := Parse(want, now); err != nil || !got.Equal(end) {
+			t.Errorf("ParseEnd(%q) = %v, %v; want %v", text, got, err, end)
+		}
+	}
+}
+
 func TestParse(t *testing.T) {
 	// Parse works in China time (UTC+8). There, "now" is 02:00 on 5 January.
 	now := time.Date(2026, 1, 4, 18, 0, 0, 0, time.UTC)

@@ -5,6 +5,8 @@ import (
 	"os"
 	"strings"
 	"testing"
+
+	"smppbridge/cmd/internal/adminapi"
 )
 
 func TestEachChangeHasWordsInTheAuditLog(t *testing.T) {
@@ -18,7 +20,7 @@ func TestEachChangeHasWordsInTheAuditLog(t *testing.T) {
 	for path, methods := range api.Paths {
 		for method := range methods {
 			action := strings.ToUpper(method) + " " + strings.TrimPrefix(path, "/v1/")
-			if method != "get" && !notAudited[action] && words.AuditAction(action) == action {
+			if method != "get" && !notAudited[action] && words.AuditAction(adminapi.AuditEntry{Action: action}) == action {
 				t.Errorf("words/audit.yaml lacks the action %q", action)
 			}
 		}

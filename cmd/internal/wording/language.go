@@ -27,6 +27,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io/fs"
+	"net/http"
 	"strconv"
 	"strings"
 	"sync"
@@ -147,7 +148,8 @@ func (l *Language) Label(prefix, value string) string {
 }
 
 // APIError translates an error of the admin API, using words/api_errors.yaml. The translations
-// omit details such as names and limits, so the English original is appended.
+// omit details such as names and limits, so the English original is appended. The console's pages
+// show those details themselves, so there a known refusal stands alone.
 func (l *Language) APIError(status int, text string) string {
 	if l.Code == English {
 		return text
@@ -158,6 +160,10 @@ func (l *Language) APIError(status int, text string) string {
 		if len(phrase) > len(longest) && strings.Contains(text, phrase) {
 			longest, sentence = phrase, translation
 		}
+	}
+	isKnownRefusal := longest != "" && status < http.StatusInternalServerError
+	if l.console && isKnownRefusal {
+		return sentence
 	}
 	return l.Text("api_status.original", sentence, text)
 }

@@ -12,6 +12,7 @@
 //	on_call_test.go      completes the jobs of a day in Chinese, at the width of a phone
 //	design_test.go       inspects every page that a link leads to, and tries the menu and the copy button
 //	pages_test.go        logs in, and takes the manual's screenshots
+//	editing_test.go      tries Back, Reload, conflicts, an ended login and a change of language in forms
 //	gallery_test.go      saves pictures of each page in both themes, for a review of the design
 //	updates_test.go      checks how an open page updates itself
 //	old_browser_test.go  checks what the script does in place of an old browser

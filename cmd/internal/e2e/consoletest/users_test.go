@@ -8,11 +8,6 @@ import (
 
 func TestAdminManagesUsers(t *testing.T) {
 	withANode(t, func(t *testing.T, b *browser, n *node) {
-		logIn := func(name, password string) {
-			b.fill("[name=name]", name)
-			b.fill("[name=password]", password)
-			b.follow("main button", b.say("Log in", "登录"))
-		}
 		b.open(n.console() + "/users")
 		b.see("main code", "smppctl user add")
 		b.checkForm()
@@ -21,7 +16,7 @@ func TestAdminManagesUsers(t *testing.T) {
 		b.open(n.console() + "/users")
 		b.see("main code", "smppctl user password")
 		b.savePictures()
-		logIn("boss", password)
+		b.logIn("boss", password)
 		addUser := func(name string, accounts ...string) {
 			b.follow("main a", b.say("Add a user…", "添加用户…"))
 			b.fill("main [name=name]", name)
@@ -50,10 +45,10 @@ func TestAdminManagesUsers(t *testing.T) {
 		b.confirm(b.say("Reset the password", "重置密码"))
 		reset := b.secret()
 		b.follow("header button", b.say("Log out", "退出"))
-		logIn("lab1", reset)
+		b.logIn("lab1", reset)
 		b.see("#accounts", b.say("Your accounts", "我的账号"))
 		b.follow("header button", b.say("Log out", "退出"))
-		logIn("boss", password)
+		b.logIn("boss", password)
 
 		b.follow("nav a", b.say("Users", "用户"))
 		b.confirm(b.say("Remove the user", "删除用户"))

@@ -15,3 +15,4 @@ routes.no_qps: ["Route {1} is being throttled and has no qps, so one-time codes 
 routes.set_qps: ["In the policy, set the route's qps to the TPS in your contract with the SMSC.", "请在策略中把该通道的 qps 设为与短信中心约定的每秒条数（TPS）。"]
 routes.more: ["And {1} more. Use the filter to find them.", "另有 {1} 个通道，请按名称搜索。"]
 routes.none: ["No route found.", "未找到通道。"]
+route.unknown: ["The policy has no route “{1}”.", "策略中没有通道“{1}”。"]

@@ -18,6 +18,11 @@ func (g *Guard) Visitor(r *http.Request) Caller {
 	return Caller{Name: NameAnonymous, Address: client.Addr.Addr().String(), Encrypted: client.Encrypted}
 }
 
+// DeleteLoginCookie ends the login in one browser. It does not revoke the login's token.
+func (g *Guard) DeleteLoginCookie(w http.ResponseWriter, r *http.Request) {
+	setCookie(w, r.WithContext(WithCaller(r.Context(), g.Visitor(r))), "", -1)
+}
+
 // Exposed reports whether the connection is too insecure for passwords and tokens.
 func (g *Guard) Exposed(r *http.Request) bool {
 	c := g.proxies.ClientOf(r)

@@ -15,10 +15,9 @@ type editorForm struct {
 	*missing.Editing
 	URL       string
 	Collected bool
-	Variables []string // those that can become fixed text
-	Skipped   string   // Editing.Fault, in words
-	Refusal   string   // why the admin's last edit was not made
-	Words     string   // what the admin had entered then
+	Variables []string  // those that can become fixed text
+	Skipped   string    // Editing.Fault, in words
+	Refusal   formFault // set if the admin's last edit was not made
 }
 
 // addEditors gives each draft its forms.
@@ -38,7 +37,7 @@ func (v *textsView) addEditors(r *request) {
 		}
 		refused := v.Fault.Text != "" && r.PostForm.Get("draft") == row.Editing.Key
 		if refused {
-			row.Editor.Refusal, row.Editor.Words = v.Fault.Text, r.PostForm.Get("words")
+			row.Editor.Refusal = v.Fault
 		}
 		row.IsOpen = refused || r.URL.Query().Get("draft") == row.Editing.Key
 	}

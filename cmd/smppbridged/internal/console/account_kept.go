@@ -39,11 +39,24 @@ func setKeepUnmatched(r *request) error {
 		value, heading = "", "kept.ended"
 	}
 	change := adminapi.AccountChange{Settings: adminapi.Settings{"keep_unmatched": value}}
+	if value == "" && sampleNeedsLearn(r, id) {
+		change.Settings["learn"] = collectFor
+	}
 	done, err := adminapi.ChangeAccount.Call(r.Context(), changing{r}, change, nil, id)
 	if err != nil {
 		return showTexts(r, r.editFault(err))
 	}
 	return r.showDone(doneView{PolicyEdit: done, Heading: r.t(heading, id), Links: []link{r.linkTo(textsURL(id), "texts.back")}})
+}
+
+// sampleNeedsLearn reports whether an account that stops keeping must get the key "learn". Without it,
+// the nodes delete the sample, and the messages that are still kept get no draft.
+func sampleNeedsLearn(r *request, id string) bool {
+	current, _ := settingsOf(r, id) // After an error, the sample stays.
+	list, err := adminapi.ListKept.Call(r.Context(), r, adminapi.KeptQuery{}, nil, id)
+	isOff := statusOf(err) == http.StatusConflict
+	mayWait := list.Waiting > 0 || err != nil && !isOff
+	return mayWait && current.Settings["learn"] == ""
 }
 
 // A keptOffer is the data for the HTML template "kept-offer".

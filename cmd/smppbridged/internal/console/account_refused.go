@@ -1,12 +1,10 @@
 package console
 
 import (
-	"net/http"
 	"net/url"
 	"time"
 
 	"smppbridge/cmd/internal/adminapi"
-	"smppbridge/cmd/internal/humantime"
 	"smppbridge/store/journal/refused"
 )
 
@@ -38,12 +36,9 @@ func refusedURL(systemID, reason string, since, before time.Time) string {
 // message, so it does not appear on the Messages page.
 func refusedPage(r *request) (err error) {
 	q := refused.Query{Account: r.PathValue("id"), Reason: r.FormValue("reason"), After: r.FormValue("after"), Limit: maxRankedRows}
-	for name, at := range map[string]*time.Time{"since": &q.Since, "before": &q.Before} {
-		if text := r.FormValue(name); text != "" {
-			if *at, err = humantime.Parse(text, r.now); err != nil {
-				return r.refuse(http.StatusBadRequest, "error.form")
-			}
-		}
+	q.Since, q.Before, err = readTimes(r)
+	if err != nil {
+		return err
 	}
 	found, err := adminapi.FindRefused.Call(r.Context(), r, q, nil)
 	if err != nil {

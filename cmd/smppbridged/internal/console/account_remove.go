@@ -6,6 +6,7 @@ type removalView struct {
 	Account, URL string
 	Effects      []string
 	Base         uint64
+	Waiting      int // number of messages that the removal would end
 	Fault        formFault
 }
 
@@ -22,11 +23,15 @@ func showRemoval(r *request, fault formFault) error {
 		return err
 	}
 	v := removalView{Account: id, URL: accountURL(id), Effects: r.words.RemovalEffects(&report.Accounts[0]), Base: settings.Version, Fault: fault}
-	// The dry run only adds its warnings. The removal itself shows a refusal.
-	probe := adminapi.AccountRemoval{EditOptions: adminapi.EditOptions{DryRun: true, EndWaiting: true}}
-	if plan, err := adminapi.RemoveAccount.Call(r.Context(), r, probe, nil, id); err == nil {
-		v.Effects = append(v.Effects, plan.Warnings...)
+	// The dry runs only add their count and their warnings. The removal itself shows a refusal.
+	probe := adminapi.AccountRemoval{EditOptions: adminapi.EditOptions{DryRun: true}}
+	plan, err := adminapi.RemoveAccount.Call(r.Context(), r, probe, nil, id)
+	v.Waiting = policyRefusalOf(err).Waiting
+	if v.Waiting > 0 {
+		probe.EndWaiting = true
+		plan, _ = adminapi.RemoveAccount.Call(r.Context(), r, probe, nil, id)
 	}
+	v.Effects = append(v.Effects, plan.Warnings...)
 	return r.render(page{Template: "account_remove.html", Title: r.t("remove.title", id), Status: fault.Status, View: v})
 }
 

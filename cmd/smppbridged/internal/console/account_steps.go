@@ -9,6 +9,7 @@ import (
 
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/policytext"
+	"smppbridge/cmd/internal/wording"
 	"smppbridge/cmd/smppbridged/internal/missing"
 )
 
@@ -88,6 +89,9 @@ func (v *textsView) readCircumstances(r *request) (c circumstances) {
 	}
 	if v.Keep.On {
 		kept, err := offerKept(r, v.Account, adminapi.KeptQuery{})
+		if kept.Waiting > 0 {
+			v.Keep.End.Effect = r.t("kept.end_waiting", kept.Waiting, wording.FormatDateTime(kept.LostAt))
+		}
 		if c.Sendable = kept.Sendable; err != nil {
 			c.Doubts = append(c.Doubts, doubt{r.t("move.doubt.uncounted"), v.Keep.URL})
 		} else if unmatched := kept.States[adminapi.KeptNeedsTemplate]; unmatched > 0 && !v.ShowsSample {

@@ -51,10 +51,24 @@ func showTexts(r *request, fault formFault) error {
 	}
 	v.Fault, v.Client = fault, newClientView(r, v.Account)
 	v.AddAccount = r.linkTo("/accounts/new/form", "add.title")
+	v.Upload.Fault = fault
 	v.addEditors(r)
+	v.reopenOffer()
 	v.progress = newProgress(r, v, v.readCircumstances(r))
 	v.Upload.IsNext = v.Next.Name == "upload"
 	return r.render(page{Template: "account_texts.html", Title: r.t("texts.title", v.Account), Status: fault.Status, View: v})
+}
+
+// reopenOffer opens the row whose form has failed to add a template, with the user's choices.
+func (v *textsView) reopenOffer() {
+	for i := range v.Rows {
+		row := &v.Rows[i]
+		for _, offer := range []*offerForm{row.Add, row.OtherAdd} {
+			if offer != nil && offer.Template.Code == v.Fault.Typed("template") {
+				offer.Fault, row.IsOpen = v.Fault, true
+			}
+		}
+	}
 }
 
 // readTexts judges the texts that the page is about. Reading them is audited, with the name of the

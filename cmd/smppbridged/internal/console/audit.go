@@ -26,6 +26,7 @@ type auditView struct {
 	// last page.
 	Older   uint64
 	Warning string
+	Fault   formFault
 }
 
 // auditPage shows the audit log and handles its filter form. The form uses POST, so that no
@@ -33,7 +34,8 @@ type auditView struct {
 func auditPage(r *request) error {
 	since, err := humantime.Parse(cmp.Or(r.FormValue("since"), "today"), r.now)
 	if err != nil {
-		return r.refuse(http.StatusBadRequest, "audit.bad_time")
+		view := auditView{Since: r.FormValue("since"), By: r.PostFormValue("by"), Fault: formFault{Text: r.t("audit.bad_time")}}
+		return r.render(page{Template: "audit.html", Title: r.t("nav.audit"), Status: http.StatusBadRequest, View: view})
 	}
 	view := auditView{Since: wording.FormatTime(since, time.DateTime), By: strings.TrimSpace(r.PostFormValue("by"))}
 	below, _ := strconv.ParseUint(r.FormValue("below"), 10, 64) // on error 0, which selects the first page

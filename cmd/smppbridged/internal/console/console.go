@@ -25,6 +25,8 @@ const contentPolicy = "default-src 'none'; style-src 'self'; script-src 'self'; 
 const (
 	maxFormBytes       = 64 << 10
 	maxPolicyFormBytes = 32 << 20 // URL encoding can triple the size of a policy.
+	// The login page carries a form of up to this size, if it was posted after the login had ended.
+	maxUnsentFormBytes = 1 << 20
 )
 
 // Config holds the dependencies of a Console.
@@ -61,6 +63,7 @@ type Console struct {
 	roles    map[string]adminapi.Role // the least role for each pattern of mux
 	assets   map[string]string        // URL of each asset, keyed by file extension
 	cache    queryCache
+	posts    recentPosts
 	drafting chan struct{} // holds a value while a page reads a sample of texts
 }
 
@@ -145,6 +148,7 @@ func (c *Console) serve(need adminapi.Role, show func(*request) error) http.Hand
 			err = r.readForm()
 		}
 		if err == nil {
+			r.isAdmitted = true
 			err = show(r)
 		}
 		if err != nil {
@@ -154,7 +158,9 @@ func (c *Console) serve(need adminapi.Role, show func(*request) error) http.Hand
 }
 
 func (c *Console) newRequest(w http.ResponseWriter, in *http.Request) *request {
-	return &request{Request: in, words: c.languageOf(in), console: c, w: w, now: c.cfg.Now().In(configs.ChinaTime)}
+	r := &request{Request: in, words: c.languageOf(in), console: c, w: w, now: c.cfg.Now().In(configs.ChinaTime)}
+	r.replayed, _ = in.Context().Value(replayKey{}).(*post)
+	return r
 }
 
 // admit identifies the user and stores the result in r.caller. It returns an error if the user
@@ -188,16 +194,24 @@ func (r *request) PathValue(wildcard string) string {
 
 func (r *request) readForm() error {
 	if r.Method == http.MethodPost && r.Pattern != uploadPattern { // readUploadForm has its own limit.
-		limit := int64(maxFormBytes)
-		if r.section() == "policy" {
-			limit = maxPolicyFormBytes
-		} else if strings.HasPrefix(r.Pattern, "POST /accounts/{id}/kept") {
-			limit = adminapi.MaxKeptBody
-		}
-		r.Body = http.MaxBytesReader(r.w, r.Body, limit)
+		r.Body = http.MaxBytesReader(r.w, r.Body, r.formLimit())
 	}
 	if r.ParseForm() != nil {
 		return r.refuse(http.StatusBadRequest, "error.form")
 	}
 	return nil
+}
+
+func (r *request) formLimit() int64 {
+	switch {
+	case r.Pattern == "POST /login":
+		return 2 * maxUnsentFormBytes // The unsent form is encoded twice.
+	case r.caller.Role == adminapi.None && r.console.isReplayable(r.Pattern):
+		return maxUnsentFormBytes
+	case r.section() == "policy":
+		return maxPolicyFormBytes
+	case strings.HasPrefix(r.Pattern, "POST /accounts/{id}/kept"):
+		return adminapi.MaxKeptBody
+	}
+	return maxFormBytes
 }

@@ -1,6 +1,7 @@
 package console
 
 import (
+	"fmt"
 	"io"
 	"net/http"
 	"slices"
@@ -31,7 +32,7 @@ func exportMessages(r *request) error {
 		return err
 	}
 	r.w.Header().Set("Content-Type", "text/csv; charset=utf-8")
-	r.w.Header().Set("Content-Disposition", `attachment; filename="messages.csv"`)
+	r.w.Header().Set("Content-Disposition", fmt.Sprintf(`attachment; filename="%s.csv"`, exportName(r, found, f.Before)))
 	// Write errors are ignored. A disconnected client also makes the next findMessages fail,
 	// which ends the export.
 	write := func(line string) { _, _ = io.WriteString(r.w, line) }
@@ -54,6 +55,17 @@ func exportMessages(r *request) error {
 		write(spreadsheet.Line([]string{note}))
 	}
 	return nil
+}
+
+// exportName returns the name of a file of messages, with the first and the last day that it covers.
+func exportName(r *request, found journal.Page, before time.Time) string {
+	if found.Since.IsZero() { // A search by id has no period.
+		return "messages"
+	}
+	if before.IsZero() || before.After(r.now) {
+		before = r.now
+	}
+	return "messages_" + wording.FormatTime(found.Since, time.DateOnly) + "_" + lastDay(before)
 }
 
 // exportHeader returns the headings for columns that are separated by spaces.

@@ -1,12 +1,16 @@
 package console
 
 import (
+	"cmp"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 	"time"
 
+	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/humantime"
+	"smppbridge/cmd/internal/wording"
 	"smppbridge/configs"
 	"smppbridge/store/journal"
 )
@@ -52,19 +56,57 @@ func filterTime(t time.Time) string {
 	return t.Format("2006-01-02T15:04")
 }
 
-// readFilter parses the URL parameters that filterValues produces. Times can also have any
-// format that "smppctl find" accepts.
+// readFilter parses the URL parameters that filterValues produces.
 func readFilter(r *request) (f journal.Filter, err error) {
 	for name, field := range filterFields(&f) {
 		*field = strings.TrimSpace(r.FormValue(name))
 	}
-	for name, field := range map[string]*time.Time{"since": &f.Since, "before": &f.Before} {
-		var bad error
-		if *field, bad = humantime.Parse(strings.TrimSpace(r.FormValue(name)), r.now.Truncate(time.Second)); bad != nil {
-			err = r.refuse(http.StatusBadRequest, "messages.bad_time")
+	f.Since, f.Before, err = readTimes(r)
+	return f, err
+}
+
+// readTimes parses the parameters "since" and "before", in any format that "smppctl find" accepts.
+// Unlike there, a date in "before" includes that day, as it does in a period.
+func readTimes(r *request) (since, before time.Time, _ error) {
+	now, beforeText := r.now.Truncate(time.Second), strings.TrimSpace(r.FormValue("before"))
+	since, sinceErr := humantime.Parse(strings.TrimSpace(r.FormValue("since")), now)
+	before, beforeErr := humantime.ParseEnd(beforeText, now)
+	if cmp.Or(sinceErr, beforeErr) != nil {
+		return since, before, r.refuse(http.StatusBadRequest, "messages.bad_time")
+	}
+	isOneMoment := beforeText == r.FormValue("since")
+	if !before.IsZero() && !since.Before(before) && !isOneMoment {
+		return since, before, r.refuse(http.StatusBadRequest, "messages.reversed")
+	}
+	return since, before, nil
+}
+
+// isMidnight reports whether a day begins at t.
+func isMidnight(t time.Time) bool { return !t.IsZero() && t.Equal(journal.DayOf(t).Start()) }
+
+// lastDay returns the date of the last moment before a time.
+func lastDay(before time.Time) string {
+	return wording.FormatTime(before.Add(-time.Millisecond), time.DateOnly)
+}
+
+// unknownName says which account, template or route of a filter is not in the policy, or returns "".
+// It explains an empty result. A removed one can still have messages.
+func (r *request) unknownName(f journal.Filter) string {
+	if f.Account+f.Template+f.Route == "" {
+		return ""
+	}
+	names, err := adminapi.ListNames.Call(r.Context(), r, adminapi.Empty{}, nil)
+	if err != nil {
+		return ""
+	}
+	for _, kind := range []string{"account", "template", "route"} {
+		name := *filterFields(&f)[kind]
+		isHidden := kind == "route" && r.caller.IsLimited()
+		if name != "" && !isHidden && !slices.Contains(names[kind], name) {
+			return r.t(kind+".unknown", name)
 		}
 	}
-	return f, err
+	return ""
 }
 
 func messageURL(m journal.Record) string { return "/messages/" + url.PathEscape(m.ShortRef()) }

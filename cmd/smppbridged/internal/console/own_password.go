@@ -41,8 +41,8 @@ func changeOwnPassword(r *request) error {
 	}
 	_, err := adminapi.ChangePassword.Call(r.Context(), r, req, nil)
 	switch status := statusOf(err); {
-	case err == nil:
-		return r.showDone(doneView{Heading: r.t("own_password.done"), Lead: r.t("own_password.others"), Links: []link{{r.t("nav.overview"), "/", true}}})
+	case err == nil: // A reload must not post the old password again.
+		return r.redirect("/password/changed")
 	case status == http.StatusUnauthorized:
 		return refuse(http.StatusForbidden, "old", r.t("own_password.wrong"))
 	case status == http.StatusBadRequest:
@@ -52,6 +52,10 @@ func changeOwnPassword(r *request) error {
 	default:
 		return refuse(status, "", err.Error())
 	}
+}
+
+func ownPasswordChangedPage(r *request) error {
+	return r.showDone(doneView{Heading: r.t("own_password.done"), Lead: r.t("own_password.others"), Links: []link{{r.t("nav.overview"), "/", true}}})
 }
 
 // passwordWeakness returns the key of the text that says why a new password is easy to guess, or "".

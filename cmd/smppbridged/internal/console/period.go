@@ -78,7 +78,7 @@ func (r *request) periodUntil(fallback string, now time.Time) (p period, err err
 	default:
 		return p, r.refuse(http.StatusBadRequest, "error.form")
 	}
-	p.From, p.To = wording.FormatTime(p.Since, time.DateOnly), wording.FormatTime(p.Before.Add(-time.Millisecond), time.DateOnly)
+	p.From, p.To = wording.FormatTime(p.Since, time.DateOnly), lastDay(p.Before)
 	p.Others = url.Values{}
 	for _, name := range []string{"by", "account", "template", "updates"} {
 		if query.Has(name) {

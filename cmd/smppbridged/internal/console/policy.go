@@ -95,7 +95,7 @@ func policyUndoPanel(r *request, inForce adminapi.PolicyVersion) *panel {
 	}
 	return &panel{
 		Label: r.t("policy.undo", current) + "…", Button: r.t("policy.undo", current), Effect: effect,
-		URL: "/policy/edit", Hidden: map[string]string{"step": "apply", "version": fmt.Sprint(current - 1), "base": fmt.Sprint(current)},
+		URL: "/policy/edit", Hidden: map[string]string{"step": "undo", "version": fmt.Sprint(current - 1), "base": fmt.Sprint(current)},
 		Reason: true, Danger: true, Allowed: r.canOperate(),
 	}
 }

@@ -1,7 +1,6 @@
 package console
 
 import (
-	"net/http"
 	"strconv"
 
 	"smppbridge/cmd/internal/adminapi"
@@ -16,26 +15,26 @@ type pricesForm struct {
 type priceField struct {
 	adminapi.ClassPrice
 	Value string
+	Was   string // the price in force
 }
 
 func pricesPage(r *request) error { return showPrices(r, formFault{}) }
 
-// showPrices shows the prices in force. After a typing error, it shows the posted values.
+// showPrices shows the prices in force. After a fault, it keeps those that the user has changed.
 func showPrices(r *request, fault formFault) error {
 	prices, err := adminapi.GetPrices.Call(r.Context(), r, adminapi.Empty{}, nil)
 	if err != nil {
 		return err
 	}
-	f, mistyped := pricesForm{Base: prices.Version, Fault: fault}, fault.Status == http.StatusBadRequest
-	if base := r.editOptions().Base; mistyped && base != nil {
-		f.Base = *base
-	}
+	f := pricesForm{Base: fault.baseOr(prices.Version), Fault: fault}
 	for _, c := range prices.Classes {
 		field := priceField{ClassPrice: c}
-		if mistyped {
-			field.Value = r.PostFormValue("price." + c.Class)
-		} else if c.Price != 0 {
-			field.Value = strconv.FormatFloat(c.Price, 'f', -1, 64)
+		if c.Price != 0 {
+			field.Was = strconv.FormatFloat(c.Price, 'f', -1, 64)
+		}
+		field.Value = field.Was
+		if typed := fault.Typed("price." + c.Class); typed != fault.Typed("was."+c.Class) {
+			field.Value = typed
 		}
 		f.Fields = append(f.Fields, field)
 	}

@@ -32,6 +32,10 @@ type request struct {
 	w       http.ResponseWriter
 	caller  access.Caller
 	now     time.Time // time of the request, in UTC+8
+
+	isAdmitted bool           // the user may open the page, and its form has been read
+	replayed   *post          // nil unless the request shows the response to an earlier form again
+	changes    []changeResult // of the changes that the request has asked for so far
 }
 
 // t translates a key into the language of the user.
@@ -47,7 +51,11 @@ func (r *request) Exchange(ctx context.Context, op *adminapi.Spec, path string, 
 	if err != nil {
 		return nil, err
 	}
-	return r.exchange(ctx, op.Method(), path, bytes.NewReader(encoded))
+	call := func() ([]byte, error) { return r.exchange(ctx, op.Method(), path, bytes.NewReader(encoded)) }
+	if isChange(op, encoded) {
+		return r.change(op, call)
+	}
+	return call()
 }
 
 // A changing request is for calls that modify something. It clears the query cache, so that the

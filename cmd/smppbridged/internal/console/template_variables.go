@@ -32,6 +32,7 @@ type variablesForm struct {
 type variableRow struct {
 	templatecheck.Variable
 	Obstacle string // NotFreeText in the user's language
+	Ticked   bool
 }
 
 func variablesPage(r *request) error { return showVariables(r, formFault{}) }
@@ -47,13 +48,17 @@ func showVariables(r *request, fault formFault) error {
 	if !found {
 		return r.refuse(http.StatusNotFound, "template.unknown", code)
 	}
-	f := variablesForm{URL: templateURL(code), DraftsURL: "/move", Base: active.Version, Fault: fault}
+	f := variablesForm{URL: templateURL(code), DraftsURL: "/move", Base: fault.baseOr(active.Version), Fault: fault}
 	f.Template, _ = adminapi.TemplateOf(doc, code)
 	if account := r.FormValue("account"); account != "" {
 		f.DraftsURL = refusedTextsURL(account)
 	}
 	for _, v := range variables {
-		row := variableRow{Variable: v}
+		row := variableRow{Variable: v, Ticked: v.Shorten}
+		ticked, wasTicked := slices.Contains(r.PostForm["shorten"], v.Name), fault.Typed("was."+v.Name) == "true"
+		if ticked != wasTicked { // The form returns with the user's own changes.
+			row.Ticked = ticked
+		}
 		if v.NotFreeText != nil {
 			row.Obstacle = r.words.Explain(v.NotFreeText)
 		} else {

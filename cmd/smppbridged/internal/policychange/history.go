@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"strings"
 	"time"
 
@@ -35,7 +36,7 @@ func (s *Service) History(ctx context.Context, parts bool) (adminapi.PolicyHisto
 		if err != nil {
 			return h, err
 		}
-		version := describe(p)
+		version := s.describeInHistory(p)
 		if !parts {
 			version = withoutParts(version)
 		}
@@ -45,6 +46,20 @@ func (s *Service) History(ctx context.Context, parts bool) (adminapi.PolicyHisto
 		h.Versions = append(h.Versions, version)
 	}
 	return h, nil
+}
+
+// describeInHistory is like describe, and also says if the version has cut a trial short.
+func (s *Service) describeInHistory(p store.Policy) adminapi.PolicyVersion {
+	v := describe(p)
+	if v.Command == nil || v.Command.Name == adminapi.CommandPassed || v.Command.Name == adminapi.CommandUndone {
+		return v
+	}
+	before, err := s.Store.PolicyVersion(p.Version - 1)
+	if err == nil && len(before.Trial) > 0 {
+		v.Command.Details = append(v.Command.Details, adminapi.NewPolicyCommand(adminapi.TrialStopped, fmt.Sprint(before.Version)))
+		v.Reason = join(v.Command, p.Reason)
+	}
+	return v
 }
 
 func withoutParts(v adminapi.PolicyVersion) adminapi.PolicyVersion {

@@ -93,7 +93,7 @@ func (t auditTable) write(out io.Writer, entries []adminapi.AuditEntry) error {
 		if terminal {
 			e.Reason = t.words.AuditReason(e)
 			e.Target = e.ReadableTarget()
-			e.Action = t.words.AuditAction(e.Action)
+			e.Action = t.words.AuditAction(e)
 		}
 		if t.words.Code != cli.English {
 			e = t.translate(e)

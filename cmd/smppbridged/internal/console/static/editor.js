@@ -25,4 +25,17 @@ function numberLines(text, numbers) {
   }
 }
 
-for (const editor of document.querySelectorAll('.editor')) numberLines(editor.lastElementChild, editor.firstElementChild);
+// keepVersionLine puts the version back into the first line, if the user has replaced the whole text
+// or typed above that line. The browser then restores it with the text.
+function keepVersionLine(text) {
+  const versionLine = /^# smppbridge policy version \d+\n/m;
+  const found = versionLine.exec(text.value);
+  if (found && found.index === 0) return;
+  const first = found ? found[0] : `# smppbridge policy version ${text.form.elements.base.value}\n`;
+  text.value = first + text.value.replace(versionLine, '');
+}
+
+forEachOnPage('.editor', ({firstElementChild: numbers, lastElementChild: text}) => {
+  numberLines(text, numbers);
+  text.addEventListener('change', () => keepVersionLine(text));
+});
