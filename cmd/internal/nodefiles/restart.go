@@ -30,7 +30,7 @@ func NewRestartCheck(file string, cfg *configs.Node) *RestartCheck {
 	}
 	r := &RestartCheck{file: file, started: cfg}
 	// Without LoadCredential, an operator may have set the variable to the originals' directory.
-	if dir := os.Getenv("CREDENTIALS_DIRECTORY"); !isSameFile(dir, filepath.Dir(file)) {
+	if dir := os.Getenv("CREDENTIALS_DIRECTORY"); !IsSameFile(dir, filepath.Dir(file)) {
 		r.copies = dir
 	}
 	for _, path := range UsedPaths(withoutOIDC(*cfg)) {
@@ -127,7 +127,8 @@ func isPipe(path string) bool {
 	return err == nil && info.Mode().Type() == fs.ModeNamedPipe
 }
 
-func isSameFile(a, b string) bool {
+// IsSameFile reports whether two paths lead to one existing file or folder.
+func IsSameFile(a, b string) bool {
 	infoA, errA := os.Stat(a)
 	infoB, errB := os.Stat(b)
 	return errA == nil && errB == nil && os.SameFile(infoA, infoB)

@@ -2,6 +2,7 @@ package operationtest
 
 import (
 	"context"
+	"errors"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -19,6 +20,7 @@ func TestNodeThatHasLostItsDataWaits(t *testing.T) {
 		file, named  string // a file that outlasts the data, and how the node names it
 	}{
 		{"init --dir", "smppbridged.yaml", node.MarkerName, node.MarkerName},
+		{"the image", "etc/smppbridged.yaml", node.MarkerName, node.MarkerName},
 		{"a message log", "node.yaml", "messages.log", "messages.log*"},
 		{"a rotated log", "node.yaml", "messages.log.1", "messages.log*"},
 		{"a log with a date", "node.yaml", "messages.log-20261123.gz", "messages.log*"},
@@ -26,6 +28,9 @@ func TestNodeThatHasLostItsDataWaits(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			InFakeTime(t, func(t *testing.T) {
 				dir := filepath.Join(t.TempDir(), "sms [1]")
+				if err := errors.Join(os.Mkdir(dir, 0o700), os.Symlink(dir, filepath.Join(dir, "etc"))); err != nil {
+					t.Fatal(err)
+				}
 				s := StartSystem(t, func(o *node.Options) {
 					o.ConfigFile = filepath.Join(dir, tt.config)
 					o.DataDir = filepath.Join(dir, "data")

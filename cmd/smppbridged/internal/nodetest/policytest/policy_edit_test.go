@@ -31,7 +31,7 @@ func TestAccountIsAddedAndChanged(t *testing.T) {
 		}
 
 		first := operator.Expect(200, `POST /v1/accounts {"account":"crm","settings":{"rate":"０５０","bind.from":"127.0.0.1， ::1"}}`).Field("password")
-		Want(t, "change", s.LastChange(), "+- system_id: crm\n+password_hash: \"HASH\"\n+bind: {from: [\"127.0.0.1\", \"::1\"]}\n+rate: 50\n+ton_1: national")
+		Want(t, "change", s.LastChange(), "+- system_id: crm\n+password_hash: \"HASH\"\n+bind: {from: [\"127.0.0.1\", \"::1\"]}\n+rate: 50\n+signatures: [阿里云测试]\n+ton_1: national")
 		Want(t, "the new password binds", len(first) == 8 && binds(first), true)
 		Want(t, "length of an HTTP password", len(operator.Expect(200, `POST /v1/accounts {"account":"0123","protocol":"http"}`).Field("password")), 24)
 
