@@ -98,6 +98,24 @@ func TestCopiesWaitForACapPerMinute(t *testing.T) {
 	})
 }
 
+// The capped copies are first in the queue, and more than one round reads.
+func TestCapOnSomeCopiesHoldsBackNoOthers(t *testing.T) {
+	inRig(t, func(t *testing.T, r *rig) {
+		const capped, others = 2000, 100
+		lost := r.lose(capped + others)
+		r.putPolicy(promisePolicy + `caps: [{name: a, prefix: "+8613800000", per: minute, limit: 10}, {name: b, prefix: "+8613800001", per: minute, limit: 10}]`)
+		r.Pause()
+		r.wantResend(again.Options{}, "2100 map[] map[]", lost...)
+		now := r.node.Now()
+		pass(now.Truncate(time.Minute).Add(time.Minute).Sub(now))
+		r.Resume()
+		pass(20 * time.Second)
+		r.wantEachPhoneOnce(others + 20)
+		pass(time.Minute)
+		r.wantEachPhoneOnce(others + 40)
+	})
+}
+
 func TestCountSaysWhatWouldExpireBeforeItsTurn(t *testing.T) {
 	for reason, doc := range map[string]string{
 		"rate": replaceOne(t, promisePolicy, "system_id: any,", "system_id: any, validity: 350s, rate: 0.02,"),
@@ -180,6 +198,23 @@ func TestResubmitEndsAWaitingCopy(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestCopyStandsForAResubmitThatFailedBeforeItWasSent(t *testing.T) {
+	inRig(t, func(t *testing.T, r *rig) {
+		lost, e := r.lose(1)[0], r.bind("any", smpp.Transmitter)
+		r.Pause()
+		r.wantResend(again.Options{}, "1 map[] map[]", lost)
+		resubmit := e.accepted("lost", phoneOf(0))
+		r.failWaiting(resubmit)
+		r.Resume()
+		pass(2 * time.Second)
+		r.report(lost + 1)
+		r.wantResend(again.Options{}, "0 map[resent:2] map[]", lost, resubmit)
+
+		pass(time.Second)
+		r.wantResend(again.Options{}, "1 map[resent:1] map[]", lost, e.failed("lost", phoneOf(0)))
+	})
 }
 
 func TestScheduledCopyGivesWayOnlyToItsOwnTime(t *testing.T) {

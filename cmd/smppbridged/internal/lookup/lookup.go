@@ -36,7 +36,7 @@ func (m Messages) Find(ctx context.Context, q journal.Query) (journal.Page, erro
 		return journal.Page{}, ErrNoJournal
 	}
 	var behind []journal.Gap
-	if q.After == "" {
+	if q.After == "" && !q.NoWait {
 		behind = m.syncWithLeader(ctx)
 	}
 	q.ID = m.journalID(ctx, q.ID)

@@ -26,8 +26,19 @@ const maxNumbers = 2_000_000
 // to that result.
 func (m Messages) Numbers(ctx context.Context, filters ...journal.Filter) (numbers []store.Number, missing []journal.Gap, behind float64, err error) {
 	s := selection{missing: []journal.Gap{}}
+	isList := len(filters) > 1
+	if isList { // Under traffic there are always recent events, so one search waits for them on behalf of all.
+		period := journal.Filter{Since: filters[0].Since, Before: filters[0].Before}
+		page, err := m.Find(ctx, journal.Query{Filter: period, Limit: 1})
+		if err != nil {
+			return nil, nil, 0, err
+		}
+		s.noteGaps(&page)
+	}
 	for _, f := range filters {
-		if err := m.addMatches(ctx, &s, f); err != nil {
+		f.ExactID = true
+		q := journal.Query{Filter: f, Limit: journal.MaxLimit, NoWait: isList}
+		if err := m.addMatches(ctx, &s, q); err != nil {
 			return nil, nil, 0, err
 		}
 	}
@@ -43,9 +54,14 @@ type selection struct {
 	behind  float64
 }
 
-func (m Messages) addMatches(ctx context.Context, s *selection, f journal.Filter) error {
-	f.ExactID = true
-	for q := (journal.Query{Filter: f, Limit: journal.MaxLimit}); len(s.numbers)+s.gone < maxNumbers; {
+func (s *selection) noteGaps(page *journal.Page) {
+	s.missing = slices.DeleteFunc(s.missing, func(g journal.Gap) bool { return slices.Contains(page.Missing, g) })
+	s.missing = append(s.missing, page.Missing...)
+	s.behind = max(s.behind, page.Behind)
+}
+
+func (m Messages) addMatches(ctx context.Context, s *selection, q journal.Query) error {
+	for len(s.numbers)+s.gone < maxNumbers {
 		page, err := m.Find(ctx, q)
 		if err != nil {
 			return err
@@ -60,13 +76,11 @@ func (m Messages) addMatches(ctx context.Context, s *selection, f journal.Filter
 				s.gone++
 			case status.Partner == 0:
 				s.numbers = append(s.numbers, r.Number)
-			case status.Decisive || f.State+f.Err+f.Code == "":
+			case status.Decisive || q.State+q.Err+q.Code == "":
 				s.numbers = append(s.numbers, min(r.Number, status.Partner))
 			}
 		}
-		s.missing = slices.DeleteFunc(s.missing, func(g journal.Gap) bool { return slices.Contains(page.Missing, g) })
-		s.missing = append(s.missing, page.Missing...)
-		s.behind = max(s.behind, page.Behind)
+		s.noteGaps(&page)
 		if q.After = page.Next; q.After == "" {
 			return nil
 		}

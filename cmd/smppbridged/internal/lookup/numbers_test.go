@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"slices"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -32,7 +33,22 @@ func TestLagIsNoGapButALostLeaderIs(t *testing.T) {
 		if _, missing, behind, err := m.Numbers(t.Context(), journal.Filter{Account: "shop"}); err != nil || len(missing) > 0 || behind == 0 {
 			t.Errorf("gaps = %v, behind = %v, error = %v; want a lag and no gap", missing, behind, err)
 		}
-		m.Sync = func(context.Context) error { return errors.New("no leader") }
+		syncs := 0
+		m.Sync = func(context.Context) error {
+			syncs++
+			return errors.New("no leader")
+		}
+		waitFor := func(filters ...journal.Filter) time.Duration {
+			began := time.Now()
+			if _, _, _, err := m.Numbers(t.Context(), filters...); err != nil {
+				t.Error(err)
+			}
+			return time.Since(began)
+		}
+		phone := journal.Filter{Phone: "13800138000"}
+		if one, list := waitFor(journal.Filter{}), waitFor(slices.Repeat([]journal.Filter{phone}, 100)...); list > one || syncs != 2 {
+			t.Errorf("one search waits %v and a list %v, with %d requests to the leader; want one wait and one request each", one, list, syncs)
+		}
 		_, missing, _, _ := m.Numbers(t.Context(), journal.Filter{})
 		if counts, _ := m.Count(t.Context(), journal.CountQuery{}); len(missing) != 1 || len(counts.Missing) != 1 || counts.Behind == 0 {
 			t.Errorf("without a leader: gaps = %v, counts = %+v; want one gap each, and the lag", missing, counts)
