@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"smppbridge/configs"
 	"smppbridge/store"
 	"smppbridge/store/errcode"
 	"smppbridge/store/journal"
@@ -17,6 +18,8 @@ const ourSide = errcode.FailsRoute | errcode.BlocksTemplate | errcode.BlamesSign
 // minExpiries is the least number of expiries that make an outage without such an err. One message can
 // expire by its own short validity.
 const minExpiries = 3
+
+const codesPage = 1000 // the messages that limitedCodes reads at a time
 
 // An outage is a list of failed messages with one cause, oldest first. It is not empty.
 type outage []journal.Result
@@ -55,9 +58,36 @@ func (f *Finder) outages(ctx context.Context) ([]outage, error) {
 	if err != nil {
 		return nil, err
 	}
+	limited, err := f.limitedCodes(ctx, since)
+	if err != nil {
+		return nil, err
+	}
+	failures = slices.DeleteFunc(failures, func(r journal.Result) bool { return limited[r.Number] })
 	runs := newRuns()
 	err = f.Messages.Journal.EachDoubtfulResult(ctx, since, runs.add)
 	return slices.Concat(byCause(failures), runs.outages()), err
+}
+
+// limitedCodes returns the one-time codes that expired while they waited for a limit. That happens on a
+// healthy site, when a customer asks for several codes in a row.
+func (f *Finder) limitedCodes(ctx context.Context, since time.Time) (map[store.Number]bool, error) {
+	limited := map[store.Number]bool{}
+	expired := journal.Filter{State: journal.StateFailed, Err: errcode.Expired, Class: configs.ClassOTP, Since: since}
+	q := journal.Query{Filter: expired, Limit: codesPage, Steps: true, NoWait: true}
+	for more := true; more; more = q.After != "" {
+		page, err := f.Messages.Journal.Find(journal.WithScope(ctx, nil), q)
+		if err != nil {
+			return nil, err
+		}
+		for _, r := range page.Messages {
+			end := slices.IndexFunc(r.Steps, func(e journal.Event) bool { return e.Step == store.StepEnded.String() })
+			if end > 0 && r.Steps[end-1].Why == store.ReasonLimit.String() {
+				limited[r.Number] = true
+			}
+		}
+		q.After = page.Next
+	}
+	return limited, nil
 }
 
 // byCause groups the failures that prove an outage. Behind an open circuit, most messages expire without
