@@ -2,6 +2,7 @@ package policytext
 
 import (
 	"fmt"
+	"hash/fnv"
 	"slices"
 	"strings"
 )
@@ -17,7 +18,7 @@ type change struct {
 
 // Merge combines two edits of a base text, as Git does. Where they change the same or adjacent lines,
 // it writes both between markers, which are invalid YAML. It also returns the line of the first
-// marker, or 0.
+// marker, or 0. A change never moves to another entry of the YAML text: see [withParents].
 func Merge(base string, mine, theirs Side) (merged string, conflictLine int) {
 	baseLines := slices.Collect(strings.Lines(withFinalNewline(base)))
 	pending := [2][]change{changesOf(base, mine.Text), changesOf(base, theirs.Text)}
@@ -50,9 +51,45 @@ func withFinalNewline(text string) string {
 	return text + "\n"
 }
 
+// tagLength is the length of the tag that withParents puts before each line.
+const tagLength = 16
+
+// withParents tags each line with a hash of the lines under which it is indented. Entries have many equal
+// lines, such as "binds: 5". Without the tags, a diff can match one account's line with another's, and the
+// other side's edit of that line would go to the wrong account.
+func withParents(text string) string {
+	type parent struct {
+		depth int
+		tag   string // for its children
+	}
+	var out strings.Builder
+	parents := []parent{{depth: -1, tag: strings.Repeat("0", tagLength)}}
+	for line := range strings.Lines(withFinalNewline(text)) {
+		content, _, _ := strings.Cut(" "+line, " #")
+		content = strings.TrimSpace(content)
+		if content == "" { // A comment or an empty line has no parent, whatever its indentation.
+			out.WriteString(parents[0].tag + line)
+			continue
+		}
+		depth := len(line) - len(strings.TrimLeft(line, " "))
+		if content[0] == '-' { // A list need not be indented under its key.
+			depth++
+		}
+		for parents[len(parents)-1].depth >= depth {
+			parents = parents[:len(parents)-1]
+		}
+		tag := parents[len(parents)-1].tag
+		out.WriteString(tag + line)
+		hash := fnv.New64a()
+		hash.Write([]byte(tag + content))
+		parents = append(parents, parent{depth, fmt.Sprintf("%0*x", tagLength, hash.Sum64())})
+	}
+	return out.String()
+}
+
 // changesOf returns the changes that turn base into next, in order.
 func changesOf(base, next string) (list []change) {
-	patch := Patch(withFinalNewline(base), withFinalNewline(next))
+	patch := Patch(withParents(base), withParents(next))
 	at := 0 // index of the next line of the base
 	for line := range strings.Lines(strings.TrimPrefix(patch, "--- old\n+++ new\n")) {
 		switch line[0] {
@@ -69,7 +106,7 @@ func changesOf(base, next string) (list []change) {
 		}
 		c := &list[len(list)-1]
 		if line[0] == '+' {
-			c.lines = append(c.lines, line[1:])
+			c.lines = append(c.lines, line[1+tagLength:])
 		} else {
 			at++
 			c.to = at

@@ -60,3 +60,25 @@ func TestMergeLosesNoNewLine(t *testing.T) {
 		}
 	}
 }
+
+func TestMergeMovesNoChangeToAnotherEntry(t *testing.T) {
+	for _, indent := range []string{"", "  "} {
+		account := func(id, rate, quota string) string {
+			return fmt.Sprintf("%[1]s- system_id: %[2]s\n%[1]s  rate: %[3]s\n%[1]s  binds: 5\n%[1]s  window: 9\n%[1]s  daily_quota: %[4]s\n", indent, id, rate, quota)
+		}
+		a, b := account("a", "1", "100"), account("b", "2", "100")
+		for name, tt := range map[string]struct{ mine, theirs, want string }{ // Without want, a conflict.
+			"b is removed":  {a + account("b", "2", "7"), account("a", "3", "100"), ""},
+			"b is replaced": {a + account("b", "2", "7"), a + account("c", "2", "100"), ""},
+			"c follows a":   {account("a", "1", "7") + b, account("a", "3", "100") + account("c", "4", "100") + b, ""},
+			"other keys":    {account("a", "1", "7") + b, account("a", "3", "100") + b, account("a", "3", "7") + b},
+			"other entries": {account("a", "1", "7") + b, a + b + account("c", "4", "100"), account("a", "1", "7") + b + account("c", "4", "100")},
+		} {
+			const key = "accounts:\n"
+			got, line := Merge(key+a+b, Side{Text: key + tt.mine}, Side{Text: key + tt.theirs})
+			if isConflict := line > 0; isConflict != (tt.want == "") || !isConflict && got != key+tt.want {
+				t.Errorf("%s: the conflict is at line %d of\n%s", name, line, got)
+			}
+		}
+	}
+}

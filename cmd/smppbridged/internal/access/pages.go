@@ -18,6 +18,9 @@ func (g *Guard) Visitor(r *http.Request) Caller {
 	return Caller{Name: NameAnonymous, Address: client.Addr.Addr().String(), Encrypted: client.Encrypted}
 }
 
+// LoginOf returns a value that tells a request's login from the same user's other logins.
+func LoginOf(r *http.Request) string { return hashToken(tokenOf(r)) }
+
 // DeleteLoginCookie ends the login in one browser. It does not revoke the login's token.
 func (g *Guard) DeleteLoginCookie(w http.ResponseWriter, r *http.Request) {
 	setCookie(w, r.WithContext(WithCaller(r.Context(), g.Visitor(r))), "", -1)

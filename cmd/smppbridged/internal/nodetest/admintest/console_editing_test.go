@@ -237,6 +237,32 @@ func TestResponseToAFormCanBeShownAgain(t *testing.T) {
 	})
 }
 
+func TestResponseToAFormBelongsToItsLogin(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		s := StartSystem(t)
+		root, guest := RootOf(s), UserAt(t, s.HTTPAddr.String())
+		root.Add("boss", "admin", false)
+		password := root.Add("duty", "admin", false)
+		first, second := logInToConsole(guest, "duty", password), logInToConsole(guest, "duty", password)
+		added := first.Browse(200, "/users/new", "name", "li", "role", "admin")
+		search := first.Browse(200, "/messages", "q", Phone)
+		second.Browse(410, again(added))
+		second.Browse(410, again(search))
+		second.Browse(303, "/logout", "", "")
+		first.Browse(200, again(added)).Shows(added.Submatch(shownPassword))
+
+		review := first.Browse(200, "/policy/edit").Submit(200, "Review the changes", "document", string(s.Store.Policy().Doc)+"# mine\n")
+		root.Expect(200, `POST /v1/users/duty {"role":"operate"}`)
+		first.Browse(410, again(search))
+
+		// A new password ends the login without a logout.
+		password = root.Expect(200, `POST /v1/users/duty {"role":"admin","password":true}`).Field("secret")
+		next := logInToConsole(guest, "duty", password)
+		next.Browse(410, again(added))
+		next.Browse(200, again(review)).Shows("# mine")
+	})
+}
+
 func TestUnsentFormNeedsAnotherClick(t *testing.T) {
 	InFakeTime(t, func(t *testing.T) {
 		s, guest, boss := startWithAdminLogin(t)
