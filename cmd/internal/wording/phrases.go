@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net"
 	"regexp"
 	"slices"
 	"strconv"
@@ -51,6 +52,8 @@ func (l *Language) explain(err error) (text string, known bool) {
 		return l.Word("refusal."+e.RefusalReason(), e.RefusalReason()), true
 	case translated:
 		return e.text, true
+	case *net.OpError:
+		return "", false // Its cause can be an error about a file, but the rest is English.
 	case headed:
 		return l.Text("api_status.original", l.Text(e.key), err.Error()), true
 	}
