@@ -24,7 +24,7 @@ func (r *chineseReader) readDailyCommands() {
 		r.t.Errorf("problems in a pipe = %q, want the released columns", out)
 	}
 	r.readAll("kept --help", "kept list --help", "kept discard --help", "audit")
-	for args, heads := range map[string][2]string{"find": {"受理时间", "MESSAGE_ID"}, "find --refused": {"拒绝时间", "REFUSED"}, "audit": {"修改策略", "ACTION"}} {
+	for args, heads := range map[string][2]string{"find": {"受理时间", "MESSAGE_ID"}, "find --refused": {"拒绝时间", "REFUSED"}} {
 		chinese, english := heads[0], heads[1]
 		if out, _ := r.tryOnTerminal(args + " --lang zh"); !strings.Contains(out, chinese) || strings.Contains(out, english) {
 			r.t.Errorf("%s = %q, want %s instead of %s", args, out, chinese, english)
@@ -33,6 +33,11 @@ func (r *chineseReader) readDailyCommands() {
 			r.t.Errorf("%s in a pipe = %q, want the released output", args, out)
 		}
 	}
+	if out, _ := r.tryOnTerminal("audit --lang zh"); !strings.Contains(out, "修改策略") || strings.Contains(out, "ACTION") {
+		r.t.Errorf("audit = %q, want Chinese actions and columns", out)
+	}
+	wantParts(r.t, r.run("audit --lang zh"), "操作人 来源 节点")
+	wantParts(r.t, r.run("audit --lang en"), "BY ADDRESS NODE ACTION")
 	if out, _ := r.output("compare --lang zh"); !strings.Contains(out, "\n受理时间 ") {
 		r.t.Errorf("compare = %q, want its period in one language", out)
 	}
@@ -69,7 +74,7 @@ func (r *chineseReader) readRecipientCommands() {
 		"price set otp=0.05 --dry-run", "top --by 号码")
 	r.readCommand("forget 13800130020", "no")
 	r.readCommand("forget 13800130020 --now", "yes")
-	for args, piped := range map[string]string{
+	for args, english := range map[string]string{
 		"optout import --dry-run --account shop " + r.dir + "/optouts.csv": "numbers read",
 
 		"optout list --account shop":               "operator",
@@ -79,11 +84,11 @@ func (r *chineseReader) readRecipientCommands() {
 		"price list":                               "PRICE",
 		"top --frames 1":                           "ACCOUNT",
 	} {
-		if out := r.readCommand(args); strings.Contains(out, piped) {
-			r.t.Errorf("%s = %q, want a translation of %q", args, out, piped)
+		if out := r.readCommand(args); strings.Contains(out, english) {
+			r.t.Errorf("%s = %q, want a translation of %q", args, out, english)
 		}
-		if out, _ := r.output(args + " --lang zh"); !strings.Contains(out, piped) {
-			r.t.Errorf("%s in a pipe = %q, want the released %q", args, out, piped)
+		if out, _ := r.output(args + " --lang en"); !strings.Contains(out, english) {
+			r.t.Errorf("%s in a pipe = %q, want %q", args, out, english)
 		}
 	}
 }

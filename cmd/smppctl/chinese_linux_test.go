@@ -174,7 +174,7 @@ func (r *chineseReader) readDoctorWithoutNode() {
 // consoleRoutes returns the paths that the console serves with a method.
 func (r *chineseReader) consoleRoutes(method string) (paths []string) {
 	names, _ := filepath.Glob("../smppbridged/internal/console/*.go") // The pattern is valid.
-	route := regexp.MustCompile(`c\.handle\("` + method + ` (\S+)"`)
+	route := regexp.MustCompile(`c\.handle\("` + method + ` (/\S*)"`)
 	examples := strings.NewReplacer("{$}", "", "accounts/{id}", "accounts/shop", "{id}", "0000000001", "{code}", "SMS_100000003")
 	for _, name := range names {
 		source, err := os.ReadFile(name)

@@ -7,25 +7,25 @@ import (
 	"smppbridge/cmd/internal/daemontest"
 )
 
-func TestErrorsAreRewordedOnlyOnATerminal(t *testing.T) {
+func TestErrorsFollowTheLanguage(t *testing.T) {
 	t.Parallel()
 	n := &chineseReader{devNode: startDevNode(t)}
 	n.showsErrors = true
 	n.run("account set test rate=9")
-	for _, c := range []struct{ args, onTerminal, inPipe string }{
+	for _, c := range []struct{ args, chinese, english string }{
 		{"optout add 13800138000 12 --account test", "第 2 个号码", "number 2 of the list"},
 		{"blocklist add 13800138000 1390013900", "第 2 个号码不是完整的手机号", "number 2 of the list"},
 		{"optout list --account tset", "smppctl accounts", "no such account"},
 		{"forget 12", "完整的手机号", "phone must be"},
 		{"resume account test", "账号 test 未暂停", "is not paused"},
-		{"resume accounts test", "类型须为 account", "is not paused"},
+		{"resume accounts test", "类型须为 account", "the kind must be account"},
 		{"pause accounts test", "类型须为 account", "invalid pause"},
-		{"resume prefix +852", "连同账号", "is not paused"},
-		{"resume prefix test:852", "连同账号", "is not paused"},
+		{"resume prefix +852", "连同账号", "like shop:+852"},
+		{"resume prefix test:852", "连同账号", "like shop:+852"},
 		{"resume prefix test:+852", "号段 test:+852 未暂停", "is not paused"},
 		{"pause prefix +852", "连同账号", "invalid pause"},
 		{"drain", "--force 强制排空", "no other node"},
-		{"policy check missing.yaml", "smppctl: missing.yaml：", "no such file"},
+		{"policy check missing.yaml", "smppctl: missing.yaml：文件或目录不存在", "no such file"},
 		{"find --since 3天", "--since 须为时间", "is neither a time"},
 		{"audit --since 3天", "--since 须为时间", "is neither a time"},
 		{"audit --before 3天", "--before 须为时间", "is neither a time"},
@@ -38,11 +38,14 @@ func TestErrorsAreRewordedOnlyOnATerminal(t *testing.T) {
 	} {
 		args := "--lang zh " + c.args
 		out, err := n.tryOnTerminal(args)
-		if err == nil || !strings.Contains(out, c.onTerminal) || strings.Contains(out, "技术详情") {
-			t.Errorf("%s = %q, %v; want an error with %q and no English details", args, out, err, c.onTerminal)
+		if err == nil || !strings.Contains(out, c.chinese) || strings.Contains(out, "技术详情") {
+			t.Errorf("%s = %q, %v; want an error with %q and no English details", args, out, err, c.chinese)
 		}
-		out, _ = n.output(args)
-		wantParts(t, out, c.inPipe)
+		if out, _ = n.output(args); !strings.Contains(out, c.chinese) {
+			t.Errorf("%s = %q in a pipe; want %q", args, out, c.chinese)
+		}
+		out, _ = n.output("--lang en " + c.args)
+		wantParts(t, out, c.english)
 	}
 }
 
@@ -57,18 +60,19 @@ func TestResumeAllSaysIfNothingWasPaused(t *testing.T) {
 	wantParts(t, n.run(resume), "has ended") // as released
 }
 
-func TestNodeCommandsAreChineseOnlyOnATerminal(t *testing.T) {
+func TestNodeCommandsFollowTheLanguage(t *testing.T) {
 	t.Parallel()
 	// A drain closes the ports, and another connection could take an ephemeral one before the undrain.
 	n := startDevNode(t, "--smpp", daemontest.FreeAddr(t), "--api", daemontest.FreeAddr(t))
-	for _, c := range []struct{ args, onTerminal, inPipe string }{
+	for _, c := range []struct{ args, chinese, english string }{
 		{"loglevel warn", "日志级别为 warn，将于", "logs at level warn until"},
 		{"journal", "等待导入", "wait for the import"},
 		{"incoming", "无", "none"},
 		{"drain --force --grace 0", "已排空", "is empty"},
 		{"undrain", "接受连接", "accepts connections"},
 	} {
-		wantParts(t, n.onTerminal("--lang zh "+c.args), c.onTerminal)
-		wantParts(t, n.run("--lang zh "+c.args), c.inPipe)
+		wantParts(t, n.onTerminal("--lang zh "+c.args), c.chinese)
+		wantParts(t, n.run("--lang zh "+c.args), c.chinese)
+		wantParts(t, n.run("--lang en "+c.args), c.english)
 	}
 }

@@ -48,5 +48,6 @@ func TestOperatorCommandsOnATerminal(t *testing.T) {
 	addr, _ = startFakeNode(t, "POST /v1/messages/resend", counted)
 	resend := "resend --account shop --lang zh --http " + addr
 	wantParts(t, n.onTerminal(resend, "yes"), "可重发 1200 条短信，拆分条数：3，费用：0.135", "1 条已跳过：内容已清除", "是否重发", "已重发 1200 条")
-	wantParts(t, n.run(resend+" --yes"), "1200 messages resent: 3 segments")
+	wantParts(t, n.run(resend+" --yes"), "已重发 1200 条短信，拆分条数：3")
+	wantParts(t, n.run(resend+" --yes --lang en"), "1200 messages resent: 3 segments")
 }

@@ -61,7 +61,6 @@ func TestOperatorsChangeThePolicy(t *testing.T) {
 	n.check(os.WriteFile(mine, []byte(policy(0, "show")+"# again\n"), 0o600))
 	policy(0, "apply", mine, "--reason", "account remove is planned")
 	wantParts(t, policy(0, "history", "--lang", "zh"), "account remove is planned")
-	if out := policy(0, "history", "--json"); strings.Contains(out, "operator_reason") {
-		t.Errorf("the history's JSON has a new field:\n%s", out)
-	}
+	wantParts(t, policy(0, "history", "--json"),
+		`"reason": "rollback to 1: account remove was cancelled"`, `"operator_reason": "account remove was cancelled"`)
 }

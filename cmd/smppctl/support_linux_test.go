@@ -32,7 +32,8 @@ func TestCommandsExplainLimitsDryRunsAndRefusals(t *testing.T) {
 	n := startDevNode(t)
 	hash, err := runCommand(t, "secret", "hash-password")
 	n.check(err)
-	policy := strings.NewReplacer("phone_limit: false, ", "", "system_id: shop", "system_id: shop, dry_run: true", "${content}", "Hi,${content}",
+	policy := strings.NewReplacer("phone_limit: false, ", "", "system_id: shop", "system_id: shop, dry_run: true",
+		`"${content}"`, `"Hi,${content}", approved_text: "${content}"`,
 		"cost: 0.045", "validity: 48h, phone_limits: [{per: minute, limit: 5}, {per: day, limit: 1}]").Replace(pricedPolicy)
 	file := filepath.Join(t.TempDir(), "policy.yaml")
 	n.check(os.WriteFile(file, fmt.Appendf(nil, policy, n.addrs["simulator"], strings.TrimSpace(hash)), 0o600))
@@ -77,8 +78,10 @@ func TestNextStepChangesWhenTheCauseIsFixed(t *testing.T) {
 	n.eventually("find --phone 13800130002", "delivered")
 	wantParts(t, n.run("where 1 --text"), "An operator must")
 	n.rejectNumbers("9999", "isv.SMS_SIGNATURE_SCENE_ILLEGAL")
-	n.send("13800130001", "hello", "DELIVRD")
+	n.send("13800130001", "goodbye", "DELIVRD")
 	n.eventually("where 1 --text", "The cause seems to be over")
+	n.send("13800130001", "hello", "DELIVRD")
+	n.eventually("where 1 --text", "Sent again")
 }
 
 func TestFindShowsALaterSubmitToAMistypedNumber(t *testing.T) {
