@@ -185,6 +185,7 @@ func (s *stopStage) sendLastPart(m *stopSMS) {
 	s.locked(func() {
 		m.lacksPart = false
 		m.isIncomplete = !ok || isLate
+		delete(m.met, "forget") // A concatenated message dates from its last part.
 	})
 }
 

@@ -20,7 +20,7 @@ func newTopic(anyPost, totalOutage string) *topic {
 }
 
 var (
-	messagesFail   = newTopic(`otp: .*(messages|phones)`, `messages in a row|nearly all`)
+	messagesFail   = newTopic(`otp: .*(messages in a row|phones)`, `messages in a row|nearly all`)
 	accountRefused = newTopic(`otp: .*submits`, `in a row`)
 	loginsFail     = newTopic(`cannot log in`, ``)
 	routeStopped   = newTopic(`refused the account`, ``)

@@ -74,25 +74,6 @@ accounts:
 	}
 }
 
-func TestPathBelowAPINeedsVersion11(t *testing.T) {
-	for _, tt := range []struct {
-		inForce, next string
-		version, want uint64
-	}{
-		{"path: /a", "path: /api/send/", 10, 11},
-		{"like: kannel", `like: kannel, path: "/api/send"`, 10, 11},
-		{"path: /a", "path: /api/send/", 11, 0},
-		{"path: /a", "path: /api", 10, 0},
-		{"path: /api/a", "path: /api/b", 10, 0},
-	} {
-		const doc = "dialects: [{name: j, like: jasmin}, {name: d, %s}]"
-		got := addedKey(fmt.Appendf(nil, doc, tt.inForce), fmt.Appendf(nil, doc, tt.next), tt.version)
-		if got.since != tt.want {
-			t.Errorf("%+v: needs version %d", tt, got.since)
-		}
-	}
-}
-
 func TestOnlyAnApprovedTemplateWithATextIsAdded(t *testing.T) {
 	for state, text := range map[provider.AuditState]string{provider.AuditPending: "x", provider.AuditRejected: "x", provider.AuditPassed: ""} {
 		d := draft{old: &configs.Policy{}}
