@@ -10,9 +10,8 @@ import (
 	"testing"
 )
 
-// patternSources lists the code whose stored sentences are translated by details.yaml.
-var patternSources = []string{"bridge/*.go", "bridge/*/*.go", "bridge/internal/*/*.go", "bridge/httpapi/internal/*/*.go", "cmd/smppbridged/internal/*/*.go",
-	"bridge/httpapi/access/*.go", "smpp/*.go", "store/*.go", "cluster/*.go", "configs/*.go"}
+// patternSources lists the trees whose stored sentences are translated by details.yaml.
+var patternSources = []string{"bridge", "cmd/smppbridged/internal", "smpp", "store", "cluster", "configs"}
 
 // joinedElsewhere has the pieces that no string has as a whole.
 var joinedElsewhere = []string{"is neither"}
@@ -37,10 +36,8 @@ func piecesOf(text string) (pieces []string) {
 // be a whole piece of a string in the sources, or be joined from whole pieces of one file.
 func TestPatternsMatchTheSources(t *testing.T) {
 	var files []map[string]bool
-	for _, pattern := range patternSources {
-		for _, file := range parseSources(t, token.NewFileSet(), pattern) {
-			files = append(files, piecesInFile(file))
-		}
+	for _, file := range parseFiles(t, token.NewFileSet(), sourcesBelow(t, patternSources...)) {
+		files = append(files, piecesInFile(file))
 	}
 	keys := map[string]string{} // by piece
 	for key, pair := range readWords() {

@@ -3,7 +3,6 @@ package wording
 import (
 	"bytes"
 	"os"
-	"path/filepath"
 	"slices"
 	"testing"
 )
@@ -11,15 +10,12 @@ import (
 func TestTranslatedErrorPhrasesExistInTheSource(t *testing.T) {
 	w := wordingFor(t, "zh")
 	var source []byte
-	for _, dir := range []string{"bridge", "bridge/*", "bridge/httpapi/access", "bridge/httpapi/internal/*", "cmd/internal/*", "cmd/smppbridged/internal/*", "store/journal", "smpp/smpptrace", "smpp", "store", "cluster", "configs"} {
-		names, _ := filepath.Glob("../../../" + dir + "/*.go")
-		for _, name := range names {
-			if isTestCode(name) {
-				continue
-			}
-			text, _ := os.ReadFile(name)
-			source = append(source, text...)
+	for _, name := range sourcesBelow(t, append([]string{"cmd/internal"}, patternSources...)...) {
+		text, err := os.ReadFile(name)
+		if err != nil {
+			t.Fatal(err)
 		}
+		source = append(source, text...)
 	}
 	for phrase := range w.apiErrors {
 		if !bytes.Contains(source, []byte(phrase)) {
