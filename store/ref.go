@@ -12,7 +12,7 @@ import (
 const RefVersion = 5
 
 // A ref is the client's own name for a message. Message.Echo has it in a TLV, behind a hash. See
-// package bridge/ref.
+// package bridge/feature/ref.
 const (
 	refTag      = 0x1405
 	refHashSize = 8

@@ -6,7 +6,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"smppbridge/bridge/statetest"
+	"smppbridge/bridge/state/statetest"
 	"smppbridge/store"
 )
 

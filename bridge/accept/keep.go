@@ -4,7 +4,7 @@ import (
 	"errors"
 	"slices"
 
-	"smppbridge/bridge/internal/kept"
+	"smppbridge/bridge/feature/kept"
 	"smppbridge/smpp"
 )
 

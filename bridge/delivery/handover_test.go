@@ -7,7 +7,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"smppbridge/bridge/statetest"
+	"smppbridge/bridge/state/statetest"
 )
 
 // decodeInFlight reads another node's list of deliveries in progress. It must refuse a

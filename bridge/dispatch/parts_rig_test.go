@@ -13,11 +13,11 @@ import (
 	"testing/synctest"
 	"time"
 
-	"smppbridge/bridge/internal/liveness"
 	"smppbridge/bridge/outcome"
 	"smppbridge/bridge/provider"
-	"smppbridge/bridge/statetest"
-	"smppbridge/bridge/upstream"
+	"smppbridge/bridge/provider/liveness"
+	"smppbridge/bridge/provider/upstream"
+	"smppbridge/bridge/state/statetest"
 	"smppbridge/smpp"
 	"smppbridge/store"
 )

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"smppbridge/bridge/policy"
-	"smppbridge/bridge/statetest"
+	"smppbridge/bridge/state/statetest"
 )
 
 // A change of the rules discards the current plan, and what the planner remembers about backlogs.

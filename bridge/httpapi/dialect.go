@@ -9,10 +9,10 @@ import (
 	"strings"
 
 	"smppbridge/bridge/accept"
+	"smppbridge/bridge/httpapi/earlyrefusal"
 	"smppbridge/bridge/httpapi/internal/dialect"
 	"smppbridge/bridge/httpapi/internal/field"
-	"smppbridge/bridge/internal/earlyrefusal"
-	"smppbridge/bridge/refusal"
+	"smppbridge/bridge/observe/refusal"
 	"smppbridge/smpp"
 )
 

@@ -11,10 +11,10 @@ import (
 	"time"
 
 	"smppbridge/bridge/accept"
+	"smppbridge/bridge/httpapi/earlyrefusal"
 	"smppbridge/bridge/httpapi/internal/field"
-	"smppbridge/bridge/internal/earlyrefusal"
+	"smppbridge/bridge/observe/refusal"
 	"smppbridge/bridge/policy"
-	"smppbridge/bridge/refusal"
 	"smppbridge/smpp"
 )
 

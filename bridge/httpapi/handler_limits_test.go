@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"smppbridge/bridge/accept"
-	"smppbridge/bridge/refusal"
+	"smppbridge/bridge/observe/refusal"
 	"smppbridge/smpp"
 	"smppbridge/store"
 )

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"smppbridge/bridge/ref"
+	"smppbridge/bridge/feature/ref"
 	"smppbridge/smpp"
 	"smppbridge/store"
 )

@@ -8,7 +8,7 @@ import (
 	"net/netip"
 
 	"smppbridge/bridge/accept"
-	"smppbridge/bridge/internal/earlyrefusal"
+	"smppbridge/bridge/httpapi/earlyrefusal"
 	"smppbridge/smpp"
 )
 

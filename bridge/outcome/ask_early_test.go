@@ -5,7 +5,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"smppbridge/bridge/statetest"
+	"smppbridge/bridge/state/statetest"
 	"smppbridge/configs"
 	"smppbridge/store"
 )

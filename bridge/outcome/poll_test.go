@@ -9,7 +9,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/testutil"
 
 	"smppbridge/bridge/provider"
-	"smppbridge/bridge/tencent"
+	"smppbridge/bridge/provider/tencent"
 	"smppbridge/configs"
 	"smppbridge/store"
 )

@@ -9,10 +9,10 @@ import (
 
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/provider"
+	"smppbridge/bridge/provider/sim/tencentsim"
+	"smppbridge/bridge/provider/tencent"
 	"smppbridge/bridge/state"
-	"smppbridge/bridge/statetest"
-	"smppbridge/bridge/tencent"
-	"smppbridge/bridge/tencent/tencentsim"
+	"smppbridge/bridge/state/statetest"
 	"smppbridge/configs"
 	"smppbridge/store"
 )

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"smppbridge/bridge/statetest"
+	"smppbridge/bridge/state/statetest"
 	"smppbridge/configs"
 	"smppbridge/store"
 	"smppbridge/store/errcode"

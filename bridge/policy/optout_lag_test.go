@@ -8,7 +8,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"smppbridge/bridge/state"
-	"smppbridge/bridge/statetest"
+	"smppbridge/bridge/state/statetest"
 	"smppbridge/store"
 )
 

@@ -6,7 +6,7 @@ import (
 	"sync"
 	"time"
 
-	"smppbridge/bridge/internal/kept"
+	"smppbridge/bridge/feature/kept"
 	"smppbridge/bridge/template"
 	"smppbridge/store"
 )

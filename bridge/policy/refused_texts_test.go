@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"smppbridge/bridge/statetest"
+	"smppbridge/bridge/state/statetest"
 	"smppbridge/configs"
 	"smppbridge/store"
 )

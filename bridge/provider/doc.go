@@ -13,11 +13,11 @@
 //   - [Totaller] counts the messages that the provider sent on one day. The bridge asks only the
 //     client for Alibaba Cloud.
 //
-// Package bridge/aliyun implements all except Querier for Alibaba Cloud's SMS API. Package
-// bridge/upstream implements Sender for an upstream SMPP message centre.
+// Package bridge/provider/aliyun implements all except Querier for Alibaba Cloud's SMS API. Package
+// bridge/provider/upstream implements Sender for an upstream SMPP message centre.
 //
 // Pass delivery reports and incoming messages to a [Sink]. If a response arrives after its call
-// has timed out, pass it to a [Settler]. The bridge implements both. Only bridge/upstream needs a
+// has timed out, pass it to a [Settler]. The bridge implements both. Only bridge/provider/upstream needs a
 // Settler, and cmd/smppbridged/internal/node/node.go passes the bridge to it.
 //
 // Start with the example (example_test.go). The main rule is that a client never guesses. If it

@@ -8,9 +8,9 @@ import (
 	"slices"
 	"time"
 
-	"smppbridge/bridge/accountkey"
+	"smppbridge/bridge/feature/accountkey"
+	"smppbridge/bridge/observe/refusal"
 	"smppbridge/bridge/policy"
-	"smppbridge/bridge/refusal"
 	"smppbridge/smpp"
 )
 

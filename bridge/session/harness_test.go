@@ -20,7 +20,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/testutil"
 
 	"smppbridge/bridge/policy"
-	"smppbridge/bridge/statetest"
+	"smppbridge/bridge/state/statetest"
 	"smppbridge/configs"
 	"smppbridge/smpp"
 	"smppbridge/smpp/smpptest"

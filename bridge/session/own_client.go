@@ -8,9 +8,9 @@ import (
 	"slices"
 	"time"
 
-	"smppbridge/bridge/internal/streak"
+	"smppbridge/bridge/observe/refusal"
+	"smppbridge/bridge/observe/streak"
 	"smppbridge/bridge/policy"
-	"smppbridge/bridge/refusal"
 )
 
 // This file tells the refused logins of an account's own client from those of strangers, for the

@@ -10,8 +10,8 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus/testutil"
 
+	"smppbridge/bridge/observe/refusal"
 	"smppbridge/bridge/policy"
-	"smppbridge/bridge/refusal"
 	"smppbridge/smpp"
 	"smppbridge/store"
 )

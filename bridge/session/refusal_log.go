@@ -7,8 +7,8 @@ import (
 	"sync"
 	"time"
 
+	"smppbridge/bridge/observe/refusal"
 	"smppbridge/bridge/policy"
-	"smppbridge/bridge/refusal"
 )
 
 // A refusalLog keeps an attacker from flooding the log with refused binds. It logs the first

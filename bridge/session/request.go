@@ -5,9 +5,9 @@ import (
 	"net"
 	"time"
 
-	"smppbridge/bridge/accountkey"
+	"smppbridge/bridge/feature/accountkey"
+	"smppbridge/bridge/observe/refusal"
 	"smppbridge/bridge/policy"
-	"smppbridge/bridge/refusal"
 )
 
 // passwordTimeout limits the wait for a password verification on a busy node.

@@ -6,7 +6,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"smppbridge/bridge/internal/symbol"
+	"smppbridge/bridge/template/symbol"
 )
 
 // hasURL reports whether the value v contains a URL or an IP address. Alibaba Cloud's API

@@ -9,7 +9,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"smppbridge/bridge/internal/symbol"
+	"smppbridge/bridge/template/symbol"
 )
 
 const (

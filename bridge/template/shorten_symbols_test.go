@@ -8,7 +8,7 @@ import (
 
 	"golang.org/x/text/encoding/simplifiedchinese"
 
-	"smppbridge/bridge/internal/symbol"
+	"smppbridge/bridge/template/symbol"
 )
 
 // The symbols of one row differ in their meaning, so the phone must see a difference: with room to

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"smppbridge/bridge/internal/symbol"
+	"smppbridge/bridge/template/symbol"
 )
 
 // shortener returns a function that shortens a value to n characters, or returns "". It checks

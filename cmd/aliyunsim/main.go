@@ -1,5 +1,5 @@
 // Command aliyunsim simulates Alibaba Cloud's SMS API on a local port. See package
-// bridge/aliyun/aliyunsim for its features and the control endpoints under /sim/.
+// bridge/provider/sim/aliyunsim for its features and the control endpoints under /sim/.
 package main
 
 import (
@@ -18,7 +18,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"smppbridge/bridge/aliyun/aliyunsim"
+	"smppbridge/bridge/provider/sim/aliyunsim"
 	"smppbridge/cmd/internal/terminal"
 )
 

@@ -19,10 +19,10 @@ import (
 	"testing"
 	"time"
 
+	"smppbridge/bridge/journal"
 	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/configs"
 	"smppbridge/store"
-	"smppbridge/store/journal"
 )
 
 var (

@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"smppbridge/bridge/aliyun/aliyunsim"
+	"smppbridge/bridge/provider/sim/aliyunsim"
 	"smppbridge/cmd/internal/daemontest"
 	"smppbridge/cmd/smppbridged/internal/nodetest"
 )

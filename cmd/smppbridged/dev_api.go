@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"smppbridge/bridge"
-	"smppbridge/bridge/accountkey"
+	"smppbridge/bridge/feature/accountkey"
 	"smppbridge/cmd/smppbridged/internal/node"
 )
 

@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"smppbridge/bridge/journal"
 	"smppbridge/store"
-	"smppbridge/store/journal"
 )
 
 // BenchmarkHistory measures what the age of a node adds to the lookup of its newest message: the

@@ -8,13 +8,13 @@ import (
 	"strings"
 	"syscall"
 
+	"smppbridge/bridge/journal"
 	"smppbridge/cluster"
 	"smppbridge/cluster/raftlog"
 	"smppbridge/cmd/internal/backupdir"
 	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/configs/textfile"
 	"smppbridge/store"
-	"smppbridge/store/journal"
 )
 
 // stagedName is the folder in which package journal finds a backup that it restores, and then deletes.

@@ -8,10 +8,10 @@ import (
 	"strings"
 	"time"
 
+	"smppbridge/bridge/journal"
 	"smppbridge/cmd/internal/backupdir"
 	"smppbridge/configs"
 	"smppbridge/configs/textfile"
-	"smppbridge/store/journal"
 )
 
 // A backupSource holds the open files of the backup that --backup names. Root opens them before

@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"smppbridge/bridge/aliyun/aliyunsim"
+	"smppbridge/bridge/provider/sim/aliyunsim"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/cmd/smppctl/internal/doctor"

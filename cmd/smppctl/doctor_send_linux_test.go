@@ -8,7 +8,7 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"smppbridge/bridge/aliyun/aliyunsim"
+	"smppbridge/bridge/provider/sim/aliyunsim"
 	"smppbridge/cmd/smppctl/internal/cli"
 )
 

@@ -21,7 +21,7 @@ import (
 	"github.com/fiorix/go-smpp/smpp/pdu/pdutext"
 	"golang.org/x/text/encoding/simplifiedchinese"
 
-	"smppbridge/bridge/aliyun/aliyunsim"
+	"smppbridge/bridge/provider/sim/aliyunsim"
 	"smppbridge/cmd/internal/daemontest"
 	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/configs"

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"smppbridge/bridge/quality"
+	"smppbridge/bridge/feature/quality"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/wording"
 	"smppbridge/cmd/smppctl/internal/watchcmd"

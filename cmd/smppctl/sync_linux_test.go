@@ -14,13 +14,13 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"smppbridge/bridge/refusal"
-	"smppbridge/bridge/statetest"
+	"smppbridge/bridge/journal"
+	"smppbridge/bridge/journal/refused"
+	"smppbridge/bridge/observe/refusal"
+	"smppbridge/bridge/state/statetest"
 	"smppbridge/cluster/gather"
 	"smppbridge/cmd/internal/daemontest"
 	"smppbridge/store"
-	"smppbridge/store/journal"
-	"smppbridge/store/journal/refused"
 )
 
 // watchSyncs logs each fsync of the calling goroutine, and of the programs that it starts. A line

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"smppbridge/bridge/aliyun/aliyunsim"
+	"smppbridge/bridge/provider/sim/aliyunsim"
 	"smppbridge/configs"
 )
 

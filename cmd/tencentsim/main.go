@@ -1,4 +1,4 @@
-// Command tencentsim simulates Tencent Cloud SMS on a local port. bridge/tencent/README.md explains
+// Command tencentsim simulates Tencent Cloud SMS on a local port. bridge/provider/tencent/README.md explains
 // its use and the control endpoints under /sim/.
 package main
 
@@ -14,7 +14,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"smppbridge/bridge/tencent/tencentsim"
+	"smppbridge/bridge/provider/sim/tencentsim"
 	"smppbridge/cmd/internal/terminal"
 )
 

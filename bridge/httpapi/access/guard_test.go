@@ -15,11 +15,11 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/testutil"
 
-	"smppbridge/bridge/accountkey"
+	"smppbridge/bridge/feature/accountkey"
 	"smppbridge/bridge/httpapi"
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/session"
-	"smppbridge/bridge/statetest"
+	"smppbridge/bridge/state/statetest"
 	"smppbridge/configs"
 	"smppbridge/smpp"
 	"smppbridge/store"

@@ -8,9 +8,9 @@ import (
 	"strings"
 	"time"
 
-	"smppbridge/bridge/accountkey"
+	"smppbridge/bridge/feature/accountkey"
+	"smppbridge/bridge/feature/ref"
 	"smppbridge/bridge/policy"
-	"smppbridge/bridge/ref"
 )
 
 // maxSkew is the maximum difference between a request's timestamp and this node's clock.

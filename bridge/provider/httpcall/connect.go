@@ -14,7 +14,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"smppbridge/bridge/internal/fault"
+	"smppbridge/bridge/provider/fault"
 )
 
 // These are the stages of an attempt.

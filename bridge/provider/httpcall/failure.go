@@ -6,8 +6,8 @@ import (
 	"reflect"
 	"syscall"
 
-	"smppbridge/bridge/internal/fault"
 	"smppbridge/bridge/provider"
+	"smppbridge/bridge/provider/fault"
 )
 
 // These values of Failure.Code mean that the server did not receive the request.

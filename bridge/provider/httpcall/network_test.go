@@ -22,8 +22,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"smppbridge/bridge/internal/fault"
 	"smppbridge/bridge/provider"
+	"smppbridge/bridge/provider/fault"
 )
 
 // stoppedClock moves only with pass, so a busy machine cannot age a connection.

@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"smppbridge/bridge/internal/fault"
+	"smppbridge/bridge/provider/fault"
 )
 
 const (

@@ -2,7 +2,7 @@
 // or its key: their causes and their cures. The sentences are in words/account_errors.yaml of
 // package wording.
 //
-// What happens to a refused message is in bridge/aliyun/table.go. A test compares the two tables
+// What happens to a refused message is in bridge/provider/aliyun/table.go. A test compares the two tables
 // with each other, and with configs/alerts.yml.
 package accounterror
 

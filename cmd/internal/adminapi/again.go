@@ -1,8 +1,8 @@
 package adminapi
 
 import (
-	"smppbridge/bridge/again"
-	"smppbridge/store/journal"
+	"smppbridge/bridge/feature/again"
+	"smppbridge/bridge/journal"
 )
 
 // MaxAgainList is the maximum length of AgainRequest.Phones and AgainRequest.IDs.

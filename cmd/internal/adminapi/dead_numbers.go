@@ -1,6 +1,6 @@
 package adminapi
 
-import "smppbridge/bridge/deadnumbers"
+import "smppbridge/bridge/feature/deadnumbers"
 
 // DeadNumbers is the response to GET /v1/dead-numbers. A phone number is dead if delivery
 // reports say that it does not exist.

@@ -3,8 +3,8 @@ package adminapi
 import (
 	"time"
 
-	"smppbridge/bridge/again"
-	"smppbridge/bridge/billing"
+	"smppbridge/bridge/feature/again"
+	"smppbridge/bridge/feature/billing"
 	"smppbridge/store"
 	"smppbridge/store/errcode"
 )

@@ -19,7 +19,7 @@ import (
 	"strings"
 	"time"
 
-	"smppbridge/store/journal"
+	"smppbridge/bridge/journal"
 )
 
 // These are the names of the entries beside the snapshots.

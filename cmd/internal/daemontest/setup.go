@@ -13,7 +13,7 @@ import (
 
 	"github.com/alexedwards/argon2id"
 
-	"smppbridge/bridge/aliyun/aliyunsim"
+	"smppbridge/bridge/provider/sim/aliyunsim"
 	"smppbridge/cluster/testdata/lowport"
 )
 

@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"log/slog"
 
-	"smppbridge/bridge/aliyun"
-	"smppbridge/bridge/tencent"
-	"smppbridge/bridge/upstream"
+	"smppbridge/bridge/provider/aliyun"
+	"smppbridge/bridge/provider/tencent"
+	"smppbridge/bridge/provider/upstream"
 	"smppbridge/configs"
 	"smppbridge/configs/textfile"
 )

@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"smppbridge/bridge/aliyun"
+	"smppbridge/bridge/provider/aliyun"
 	"smppbridge/configs"
 )
 

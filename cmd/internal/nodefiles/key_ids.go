@@ -3,7 +3,7 @@ package nodefiles
 import (
 	"log/slog"
 
-	"smppbridge/bridge/aliyun"
+	"smppbridge/bridge/provider/aliyun"
 	"smppbridge/configs"
 )
 

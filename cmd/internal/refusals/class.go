@@ -4,12 +4,12 @@
 //	tally.go  holds one node's sums for each minute and hour
 //	count.go  adds up the sums of all nodes for a period
 //
-// Package store/journal/refused stores the records, and passes them to a [Tally]. A count reads
+// Package bridge/journal/refused stores the records, and passes them to a [Tally]. A count reads
 // only those sums in memory. So it never waits for the disk, and a million refusals cost no more
 // than the minutes and hours in which they happened.
 package refusals
 
-import "smppbridge/bridge/refusal"
+import "smppbridge/bridge/observe/refusal"
 
 // A Class says what a refusal means for the message.
 type Class string

@@ -9,7 +9,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"smppbridge/bridge/refusal"
+	"smppbridge/bridge/observe/refusal"
 	"smppbridge/cluster/gather"
 	"smppbridge/configs"
 )

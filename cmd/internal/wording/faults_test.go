@@ -8,7 +8,7 @@ import (
 
 // The node's log and the console must give the same advice.
 func TestEachFaultHasItsWords(t *testing.T) {
-	source, err := os.ReadFile("../../../bridge/internal/fault/fault.go")
+	source, err := os.ReadFile("../../../bridge/provider/fault/fault.go")
 	if err != nil {
 		t.Fatal(err)
 	}

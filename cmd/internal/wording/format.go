@@ -6,9 +6,9 @@ import (
 	"strings"
 	"time"
 
+	"smppbridge/bridge/journal"
 	"smppbridge/configs"
 	"smppbridge/configs/textfile"
-	"smppbridge/store/journal"
 )
 
 // FormatNumber formats an integer of any type with thousands separators: 19806 becomes

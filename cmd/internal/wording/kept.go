@@ -3,8 +3,8 @@ package wording
 import (
 	"strings"
 
+	"smppbridge/bridge/journal"
 	"smppbridge/cmd/internal/adminapi"
-	"smppbridge/store/journal"
 )
 
 // SkipReason says why a resend skips a message.

@@ -7,7 +7,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"smppbridge/bridge/billing"
+	"smppbridge/bridge/feature/billing"
 )
 
 // A Currency is the policy's key of that name, or "". It formats amounts for people, but not for exports.

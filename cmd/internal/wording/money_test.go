@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"smppbridge/bridge/billing"
+	"smppbridge/bridge/feature/billing"
 )
 
 func TestTotalsAreRoundedAndPricesAreNot(t *testing.T) {

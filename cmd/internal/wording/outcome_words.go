@@ -7,9 +7,9 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	"smppbridge/bridge/journal"
 	"smppbridge/configs"
 	"smppbridge/store/errcode"
-	"smppbridge/store/journal"
 )
 
 // ErrCodes returns the built-in error codes of failures, in ascending order.

@@ -7,10 +7,10 @@ import (
 	"strings"
 	"testing"
 
+	"smppbridge/bridge/journal"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/store"
 	"smppbridge/store/errcode"
-	"smppbridge/store/journal"
 )
 
 func TestWordsCoverStatesErrsAndSteps(t *testing.T) {
@@ -35,12 +35,12 @@ func TestWordsCoverStatesErrsAndSteps(t *testing.T) {
 	// Other packages define more names that need a translation. They export no list of these
 	// names, so the test searches their source files.
 	for _, c := range []struct{ prefix, file, pattern string }{
-		{"state.", "store/journal/schema.go", `State\w+ += "(\w+)"`},
-		{"message.", "store/journal/schema.go", `State\w+ += "(\w+)"`},
-		{"customer.", "store/journal/schema.go", `State\w+ += "(\w+)"`},
-		{"step.answer.", "store/journal/step_lines.go", `return "(\w+)"`},
-		{"wait.", "bridge/where_waits.go", `Reason: "(\w+)"`},
-		{"again.skip.", "bridge/again/repeater.go", `skip\w+ += "(\w+)"`},
+		{"state.", "bridge/journal/schema.go", `State\w+ += "(\w+)"`},
+		{"message.", "bridge/journal/schema.go", `State\w+ += "(\w+)"`},
+		{"customer.", "bridge/journal/schema.go", `State\w+ += "(\w+)"`},
+		{"step.answer.", "bridge/journal/step_lines.go", `return "(\w+)"`},
+		{"wait.", "bridge/operator_where_waits.go", `Reason: "(\w+)"`},
+		{"again.skip.", "bridge/feature/again/repeater.go", `skip\w+ += "(\w+)"`},
 	} {
 		source, err := os.ReadFile("../../../" + c.file)
 		names := regexp.MustCompile(c.pattern).FindAllStringSubmatch(string(source), -1)

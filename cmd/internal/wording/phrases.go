@@ -12,7 +12,7 @@ import (
 	"strings"
 	"sync"
 
-	"smppbridge/bridge/billing"
+	"smppbridge/bridge/feature/billing"
 	"smppbridge/configs"
 	"smppbridge/configs/textfile"
 )

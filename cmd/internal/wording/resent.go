@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"slices"
 
+	"smppbridge/bridge/journal"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/configs/shell"
-	"smppbridge/store/journal"
 )
 
 // ResendCommand returns the command that resends the failed messages of a period. Of the filter's other

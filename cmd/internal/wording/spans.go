@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"smppbridge/bridge/journal"
 	"smppbridge/store"
-	"smppbridge/store/journal"
 )
 
 // LateDelivery is the delivery time above which a message counts as late.

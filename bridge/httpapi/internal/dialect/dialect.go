@@ -20,9 +20,9 @@ import (
 	"time"
 
 	"smppbridge/bridge/accept"
+	"smppbridge/bridge/feature/ref"
 	"smppbridge/bridge/httpapi/internal/field"
 	"smppbridge/bridge/policy"
-	"smppbridge/bridge/ref"
 	"smppbridge/configs"
 	"smppbridge/smpp"
 )

@@ -8,11 +8,11 @@ import (
 	"testing"
 	"time"
 
-	"smppbridge/bridge/billing"
+	"smppbridge/bridge/feature/billing"
+	"smppbridge/bridge/journal"
 	"smppbridge/cmd/internal/daemontest"
 	"smppbridge/configs"
 	"smppbridge/store"
-	"smppbridge/store/journal"
 )
 
 const (

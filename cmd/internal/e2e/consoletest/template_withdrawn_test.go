@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"smppbridge/bridge/aliyun"
+	"smppbridge/bridge/provider/aliyun"
 	"smppbridge/cmd/internal/adminapi"
 )
 

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"smppbridge/bridge/aliyun"
+	"smppbridge/bridge/provider/aliyun"
 	"smppbridge/cmd/internal/daemontest"
 	"smppbridge/cmd/internal/onboard/textgen"
 	"smppbridge/smpp"

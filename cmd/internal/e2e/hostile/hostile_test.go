@@ -25,7 +25,7 @@ import (
 
 	"github.com/alexedwards/argon2id"
 
-	"smppbridge/bridge/aliyun/aliyunsim"
+	"smppbridge/bridge/provider/sim/aliyunsim"
 	"smppbridge/cmd/internal/daemontest"
 )
 

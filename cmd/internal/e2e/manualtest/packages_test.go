@@ -31,7 +31,7 @@ func TestCitedGoFilesExist(t *testing.T) {
 	sources := readFiles(t, ".go")
 	citation := regexp.MustCompile("[\\s(`]([a-z][\\w/]*\\.go)\\b")
 	texts := readFiles(t, ".md")
-	delete(texts, "bridge/tencent/FACTS.md") // This page cites files of Tencent's SDK.
+	delete(texts, "bridge/provider/tencent/FACTS.md") // This page cites files of Tencent's SDK.
 	for name, source := range sources {
 		if comment, _, ok := strings.Cut(source, "\npackage "); ok {
 			texts[name] = comment

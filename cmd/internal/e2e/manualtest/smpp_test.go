@@ -21,7 +21,7 @@ var (
 	receiptDate = regexp.MustCompile(`date:\d{10} `)
 )
 
-// TestSMPPExamples plays the dialogue of smpp.md against the demo node. cmd/interop runs the section about Kannel.
+// TestSMPPExamples plays the dialogue of smpp.md against the demo node. cmd/internal/e2e/interop runs the section about Kannel.
 func TestSMPPExamples(t *testing.T) {
 	daemontest.SkipIfShort(t)
 	daemontest.ClearEnvironment()

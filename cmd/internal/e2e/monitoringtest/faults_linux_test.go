@@ -6,7 +6,7 @@ import (
 	"regexp"
 	"testing"
 
-	"smppbridge/bridge/aliyun/aliyunsim"
+	"smppbridge/bridge/provider/sim/aliyunsim"
 )
 
 var bin = flag.String("bin", "", "folder with the built programs")

@@ -19,7 +19,7 @@ import (
 	"github.com/alexedwards/argon2id"
 	"golang.org/x/sys/unix"
 
-	"smppbridge/bridge/aliyun/aliyunsim"
+	"smppbridge/bridge/provider/sim/aliyunsim"
 )
 
 const (

@@ -4,7 +4,7 @@ import (
 	"net"
 	"time"
 
-	"smppbridge/bridge/aliyun/aliyunsim"
+	"smppbridge/bridge/provider/sim/aliyunsim"
 )
 
 // drainAccounts submit while their node is drained.

@@ -3,7 +3,7 @@ package releasedtest
 import (
 	"time"
 
-	"smppbridge/bridge/aliyun/aliyunsim"
+	"smppbridge/bridge/provider/sim/aliyunsim"
 )
 
 // Another program uses the same cloud account, without OutIds. It sends these values, this long

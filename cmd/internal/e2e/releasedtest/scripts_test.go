@@ -10,7 +10,7 @@ import (
 	"syscall"
 	"time"
 
-	"smppbridge/bridge/aliyun/aliyunsim"
+	"smppbridge/bridge/provider/sim/aliyunsim"
 	"smppbridge/cmd/internal/daemontest"
 )
 

@@ -11,7 +11,7 @@ import (
 	dysms "github.com/alibabacloud-go/dysmsapi-20170525/v3/client"
 	"go.yaml.in/yaml/v3"
 
-	"smppbridge/bridge/aliyun/aliyunsim"
+	"smppbridge/bridge/provider/sim/aliyunsim"
 	"smppbridge/cmd/internal/daemontest"
 )
 

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"smppbridge/bridge/aliyun"
+	"smppbridge/bridge/provider/aliyun"
 	"smppbridge/bridge/template"
 	"smppbridge/cmd/internal/onboard/drafts"
 )

@@ -5,10 +5,10 @@ import (
 	"time"
 
 	"smppbridge/bridge"
+	"smppbridge/bridge/journal"
 	"smppbridge/cluster/testdata/faketime"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/store"
-	"smppbridge/store/journal"
 )
 
 func TestCancellerIsNamedOnlyWithEvidence(t *testing.T) {

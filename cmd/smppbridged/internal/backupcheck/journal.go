@@ -11,9 +11,9 @@ import (
 	"path/filepath"
 	"slices"
 
+	"smppbridge/bridge/journal"
 	"smppbridge/cmd/internal/backupdir"
 	"smppbridge/configs/textfile"
-	"smppbridge/store/journal"
 )
 
 // A Day is a file of the journal's backup.

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"smppbridge/bridge/again"
+	"smppbridge/bridge/feature/again"
 	"smppbridge/bridge/policy"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/policytext"

@@ -1,12 +1,12 @@
 package console
 
 import (
-	"smppbridge/bridge/accounts"
-	"smppbridge/bridge/billing"
-	"smppbridge/bridge/refusal"
+	"smppbridge/bridge/feature/billing"
+	"smppbridge/bridge/journal"
+	"smppbridge/bridge/observe/accounts"
+	"smppbridge/bridge/observe/refusal"
 	"smppbridge/cmd/internal/refusals"
 	"smppbridge/cmd/internal/wording"
-	"smppbridge/store/journal"
 )
 
 // A limitRow shows how much of an account's limit is used.

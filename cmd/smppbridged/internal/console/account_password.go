@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"strings"
 
-	"smppbridge/bridge/accounts"
+	"smppbridge/bridge/observe/accounts"
 	"smppbridge/cluster/gather"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/configs"

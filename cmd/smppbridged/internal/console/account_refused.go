@@ -4,8 +4,8 @@ import (
 	"net/url"
 	"time"
 
+	"smppbridge/bridge/journal/refused"
 	"smppbridge/cmd/internal/adminapi"
-	"smppbridge/store/journal/refused"
 )
 
 type refusedView struct {

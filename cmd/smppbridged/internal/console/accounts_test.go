@@ -3,9 +3,9 @@ package console
 import (
 	"testing"
 
-	"smppbridge/bridge/refusal"
+	"smppbridge/bridge/journal"
+	"smppbridge/bridge/observe/refusal"
 	"smppbridge/cmd/internal/wording"
-	"smppbridge/store/journal"
 )
 
 func TestEachRefusalHasWords(t *testing.T) {

@@ -7,10 +7,10 @@ import (
 	"strings"
 	"testing"
 
+	"smppbridge/bridge/journal"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/alerts"
 	"smppbridge/configs"
-	"smppbridge/store/journal"
 )
 
 // otherPages are the pages whose verdicts come from request.judge.

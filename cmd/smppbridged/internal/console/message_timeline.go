@@ -5,10 +5,10 @@ import (
 	"slices"
 	"time"
 
+	"smppbridge/bridge/journal"
 	"smppbridge/cmd/internal/wording"
 	"smppbridge/store"
 	"smppbridge/store/errcode"
-	"smppbridge/store/journal"
 )
 
 const spansWidth = 1000 // the width of the SVG viewBox in message.html

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"smppbridge/store/journal"
+	"smppbridge/bridge/journal"
 )
 
 func TestOnlyLateTimesAreAmber(t *testing.T) {

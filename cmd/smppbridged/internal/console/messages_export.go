@@ -9,9 +9,9 @@ import (
 	"strings"
 	"time"
 
+	"smppbridge/bridge/journal"
 	"smppbridge/cmd/internal/spreadsheet"
 	"smppbridge/cmd/internal/wording"
-	"smppbridge/store/journal"
 )
 
 const (

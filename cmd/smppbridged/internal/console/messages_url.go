@@ -8,11 +8,11 @@ import (
 	"strings"
 	"time"
 
+	"smppbridge/bridge/journal"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/humantime"
 	"smppbridge/cmd/internal/wording"
 	"smppbridge/configs"
-	"smppbridge/store/journal"
 )
 
 // messagesURL returns the URL of the message list for filter f. It omits f.Phone, because a

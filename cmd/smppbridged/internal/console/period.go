@@ -7,10 +7,10 @@ import (
 	"strings"
 	"time"
 
+	"smppbridge/bridge/journal"
 	"smppbridge/cmd/internal/wording"
 	"smppbridge/configs"
 	"smppbridge/configs/textfile"
-	"smppbridge/store/journal"
 )
 
 const (

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
+	"smppbridge/bridge/journal"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/configs/textfile"
-	"smppbridge/store/journal"
 )
 
 // maxRankedRows is the maximum number of rows in a list of accounts or templates.

@@ -5,9 +5,9 @@ import (
 	"strings"
 	"time"
 
+	"smppbridge/bridge/journal"
 	"smppbridge/cmd/internal/wording"
 	"smppbridge/configs"
-	"smppbridge/store/journal"
 )
 
 const shareInterval = 10 * time.Minute // one unit of the chart's x axis

@@ -3,9 +3,9 @@ package console
 import (
 	"time"
 
+	"smppbridge/bridge/journal"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/store/errcode"
-	"smppbridge/store/journal"
 )
 
 const (

@@ -3,7 +3,7 @@ package console
 import (
 	"slices"
 
-	"smppbridge/bridge/catalog"
+	"smppbridge/bridge/feature/catalog"
 	"smppbridge/bridge/provider"
 	"smppbridge/cmd/internal/adminapi"
 )

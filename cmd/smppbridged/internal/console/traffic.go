@@ -5,12 +5,12 @@ import (
 	"slices"
 	"time"
 
+	"smppbridge/bridge/journal"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/alerts"
 	"smppbridge/cmd/internal/wording"
 	"smppbridge/configs"
 	"smppbridge/store/errcode"
-	"smppbridge/store/journal"
 )
 
 const (

@@ -7,9 +7,9 @@ import (
 	"strings"
 	"time"
 
+	"smppbridge/bridge/journal"
 	"smppbridge/cmd/internal/refusals"
 	"smppbridge/cmd/internal/wording"
-	"smppbridge/store/journal"
 )
 
 // The heights and the width are in the units of the SVG's viewBox.

@@ -1,8 +1,8 @@
 package console
 
 import (
+	"smppbridge/bridge/journal"
 	"smppbridge/store/errcode"
-	"smppbridge/store/journal"
 )
 
 // noTemplateNotes says how many of the failed messages had no template, and gives the delivery rate

@@ -12,15 +12,15 @@ import (
 	"testing"
 	"time"
 
-	"smppbridge/bridge/refusal"
-	"smppbridge/bridge/statetest"
+	"smppbridge/bridge/journal"
+	"smppbridge/bridge/observe/refusal"
+	"smppbridge/bridge/state/statetest"
 	"smppbridge/cluster/gather"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/refusals"
 	"smppbridge/cmd/internal/wording"
 	"smppbridge/configs"
 	"smppbridge/store"
-	"smppbridge/store/journal"
 )
 
 // A refusalRig is a request whose admin API counts the messages of a journal and the refusals of a

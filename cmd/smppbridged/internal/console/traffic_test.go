@@ -14,10 +14,10 @@ import (
 	"testing"
 	"time"
 
+	"smppbridge/bridge/journal"
 	"smppbridge/cmd/internal/wording"
 	"smppbridge/configs"
 	"smppbridge/store"
-	"smppbridge/store/journal"
 )
 
 // trafficRequest writes the messages to a new journal. It returns a console request that is

@@ -3,9 +3,9 @@ package console
 import (
 	"slices"
 
+	"smppbridge/bridge/journal"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/store/errcode"
-	"smppbridge/store/journal"
 )
 
 // withdrawalCure leads to the replacement of the first withdrawn template among the codes, or else

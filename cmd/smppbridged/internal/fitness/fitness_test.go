@@ -10,8 +10,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"smppbridge/bridge/aliyun"
-	"smppbridge/bridge/aliyun/aliyunsim"
+	"smppbridge/bridge/provider/aliyun"
+	"smppbridge/bridge/provider/sim/aliyunsim"
 	"smppbridge/cluster/testdata/faketime"
 	"smppbridge/configs"
 )

@@ -8,8 +8,8 @@ import (
 	"sync"
 	"time"
 
-	"smppbridge/bridge/aliyun"
 	"smppbridge/bridge/provider"
+	"smppbridge/bridge/provider/aliyun"
 	"smppbridge/cmd/internal/accounterror"
 	"smppbridge/configs"
 )

@@ -9,8 +9,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"smppbridge/bridge/aliyun"
 	"smppbridge/bridge/dispatch"
+	"smppbridge/bridge/provider/aliyun"
 	"smppbridge/bridge/state"
 	"smppbridge/cmd/internal/accounterror"
 	"smppbridge/configs"

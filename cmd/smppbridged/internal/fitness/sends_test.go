@@ -9,8 +9,8 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus/testutil"
 
-	"smppbridge/bridge/aliyun/aliyunsim"
 	"smppbridge/bridge/dispatch"
+	"smppbridge/bridge/provider/sim/aliyunsim"
 	"smppbridge/cluster/clustertest"
 	"smppbridge/cluster/testdata/faketime"
 	"smppbridge/configs"

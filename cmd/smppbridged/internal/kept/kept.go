@@ -9,7 +9,7 @@ import (
 	"time"
 	"unicode"
 
-	"smppbridge/bridge/again"
+	"smppbridge/bridge/feature/again"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/onboard/infer"
 	"smppbridge/configs"

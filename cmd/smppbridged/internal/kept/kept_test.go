@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"smppbridge/bridge/again"
+	"smppbridge/bridge/feature/again"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/configs"
 	"smppbridge/store"

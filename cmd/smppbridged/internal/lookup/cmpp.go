@@ -6,12 +6,12 @@ import (
 	"net/http"
 	"strings"
 
+	"smppbridge/bridge/journal"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/cmpp"
 	"smppbridge/configs/textfile"
 	"smppbridge/smpp"
 	"smppbridge/store"
-	"smppbridge/store/journal"
 )
 
 // cutMsgID returns the Msg_Id in an id such as "cmpp:128".

@@ -6,10 +6,10 @@ import (
 	"time"
 
 	"smppbridge/bridge"
+	"smppbridge/bridge/journal"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/smppbridged/internal/audit"
 	"smppbridge/configs"
-	"smppbridge/store/journal"
 )
 
 func explainDelays(m *adminapi.Message, due time.Time, pauses func() []audit.Pause, hours func() configs.Hours) (reasons, pauseReasons []string) {

@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"smppbridge/bridge"
+	"smppbridge/bridge/journal"
 	"smppbridge/store"
-	"smppbridge/store/journal"
 )
 
 // leaderWait bounds how long a search waits for the leader.

@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"slices"
 
+	"smppbridge/bridge/journal"
 	"smppbridge/store"
-	"smppbridge/store/journal"
 )
 
 // maxNumbers is the maximum number of results of Messages.Numbers. It limits memory use and run

@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"smppbridge/bridge"
-	"smppbridge/bridge/statetest"
+	"smppbridge/bridge/journal"
+	"smppbridge/bridge/state/statetest"
 	"smppbridge/store"
-	"smppbridge/store/journal"
 )
 
 func TestLagIsNoGapButALostLeaderIs(t *testing.T) {

@@ -6,10 +6,10 @@ import (
 	"slices"
 	"strings"
 
+	"smppbridge/bridge/journal"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/policytext"
 	"smppbridge/configs"
-	"smppbridge/store/journal"
 )
 
 // findWithReceiptIDs is like Journal.Find, but knows which accounts get decimal ids in their receipts.

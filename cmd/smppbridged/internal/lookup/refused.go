@@ -4,8 +4,8 @@ import (
 	"context"
 	"fmt"
 
-	"smppbridge/store/journal"
-	"smppbridge/store/journal/refused"
+	"smppbridge/bridge/journal"
+	"smppbridge/bridge/journal/refused"
 )
 
 // Refused searches the log of refused submits. Unlike log.Find, it supports q.SamePhone. That

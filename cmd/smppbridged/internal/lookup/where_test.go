@@ -4,9 +4,9 @@ import (
 	"testing"
 	"time"
 
-	"smppbridge/bridge/statetest"
+	"smppbridge/bridge/journal"
+	"smppbridge/bridge/state/statetest"
 	"smppbridge/store"
-	"smppbridge/store/journal"
 )
 
 // After a restore, the journal can have a lost message whose number the store has used again.

@@ -6,10 +6,10 @@ import (
 	"slices"
 	"time"
 
+	"smppbridge/bridge/journal"
 	"smppbridge/configs"
 	"smppbridge/store"
 	"smppbridge/store/errcode"
-	"smppbridge/store/journal"
 )
 
 // ourSide has the traits of the errs that prove a fault beyond one message, however few have them.

@@ -5,10 +5,10 @@ import (
 	"errors"
 	"slices"
 
-	"smppbridge/bridge/again"
-	"smppbridge/bridge/ref"
+	"smppbridge/bridge/feature/again"
+	"smppbridge/bridge/feature/ref"
+	"smppbridge/bridge/journal"
 	"smppbridge/store"
-	"smppbridge/store/journal"
 )
 
 // A loss is the part of an outage that no operator has dealt with.

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"smppbridge/store/journal"
+	"smppbridge/bridge/journal"
 )
 
 // minLead is the number by which failures must outnumber the other messages of a run. The problem

@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"smppbridge/bridge/catalog"
+	"smppbridge/bridge/feature/catalog"
 	"smppbridge/cmd/internal/onboard/textgen"
 )
 

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"smppbridge/bridge/catalog"
+	"smppbridge/bridge/feature/catalog"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/onboard/check"
 	"smppbridge/cmd/internal/onboard/infer"

@@ -3,7 +3,7 @@ package missing
 import (
 	"testing"
 
-	"smppbridge/bridge/catalog"
+	"smppbridge/bridge/feature/catalog"
 	"smppbridge/configs"
 )
 

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"unicode"
 
-	"smppbridge/bridge/catalog"
+	"smppbridge/bridge/feature/catalog"
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/provider"
 	"smppbridge/bridge/template"

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"smppbridge/bridge/catalog"
+	"smppbridge/bridge/feature/catalog"
 	"smppbridge/bridge/template"
 	"smppbridge/configs"
 )

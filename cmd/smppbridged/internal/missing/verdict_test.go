@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"smppbridge/bridge/catalog"
+	"smppbridge/bridge/feature/catalog"
 	"smppbridge/bridge/provider"
 	"smppbridge/cmd/internal/onboard/drafts"
 	"smppbridge/configs"

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"testing"
 
-	"smppbridge/bridge/catalog"
+	"smppbridge/bridge/feature/catalog"
 )
 
 func TestFiguresStandForTheWholeFile(t *testing.T) {

@@ -10,7 +10,7 @@ import (
 
 	"smppbridge/bridge"
 	"smppbridge/bridge/httpapi"
-	"smppbridge/bridge/refusal"
+	"smppbridge/bridge/observe/refusal"
 	"smppbridge/cmd/internal/nodefiles"
 	"smppbridge/cmd/manual"
 	"smppbridge/cmd/smppbridged/internal/drain"

@@ -11,9 +11,9 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"smppbridge/bridge/aliyun"
 	"smppbridge/bridge/provider"
-	"smppbridge/bridge/spool"
+	"smppbridge/bridge/provider/aliyun"
+	"smppbridge/bridge/provider/spool"
 	"smppbridge/cmd/smppbridged/internal/service"
 	"smppbridge/configs"
 )

@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"smppbridge/bridge/messagelog"
+	"smppbridge/bridge/observe/messagelog"
 	"smppbridge/cmd/smppbridged/internal/service"
 	"smppbridge/store"
 )

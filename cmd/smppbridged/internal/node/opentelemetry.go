@@ -1,7 +1,7 @@
 package node
 
 import (
-	"smppbridge/bridge/tracing"
+	"smppbridge/bridge/observe/tracing"
 	"smppbridge/cmd/smppbridged/internal/service"
 	"smppbridge/store"
 )

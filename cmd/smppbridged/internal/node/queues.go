@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"smppbridge/bridge/aliyun"
+	"smppbridge/bridge/provider/aliyun"
 	"smppbridge/cmd/internal/nodefiles"
 	"smppbridge/configs"
 )

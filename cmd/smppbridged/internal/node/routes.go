@@ -5,7 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 
-	"smppbridge/bridge/quality"
+	"smppbridge/bridge/feature/quality"
 	"smppbridge/cmd/internal/adminapi"
 )
 

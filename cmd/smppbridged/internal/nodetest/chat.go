@@ -12,8 +12,8 @@ import (
 	"testing"
 	"time"
 
+	"smppbridge/bridge/journal"
 	"smppbridge/cmd/smppbridged/internal/node"
-	"smppbridge/store/journal"
 )
 
 // A ChatGroup is a group of WeCom with a robot.

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"smppbridge/bridge/aliyun/aliyunsim"
+	"smppbridge/bridge/provider/sim/aliyunsim"
 	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/smpp"
 )

@@ -11,9 +11,9 @@ import (
 	"sync"
 	"testing"
 
-	"smppbridge/bridge/aliyun/aliyunsim"
 	"smppbridge/bridge/httpapi"
 	"smppbridge/bridge/httpapi/openapitest"
+	"smppbridge/bridge/provider/sim/aliyunsim"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/smppbridged/internal/node"
 )

@@ -14,7 +14,7 @@ import (
 	"testing"
 	"time"
 
-	"smppbridge/bridge/aliyun/aliyunsim"
+	"smppbridge/bridge/provider/sim/aliyunsim"
 	"smppbridge/cluster/testdata/lowport"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/daemontest"

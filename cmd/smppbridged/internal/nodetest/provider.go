@@ -15,8 +15,8 @@ import (
 	"testing"
 	"time"
 
-	"smppbridge/bridge/aliyun/aliyunsim"
-	"smppbridge/bridge/upstream"
+	"smppbridge/bridge/provider/sim/aliyunsim"
+	"smppbridge/bridge/provider/upstream"
 	"smppbridge/cmd/internal/nodefiles"
 	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/configs"

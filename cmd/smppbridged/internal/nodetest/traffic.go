@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"smppbridge/bridge/deadnumbers"
+	"smppbridge/bridge/feature/deadnumbers"
 	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/smpp"
 	"smppbridge/store"

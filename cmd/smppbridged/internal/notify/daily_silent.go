@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"smppbridge/bridge/journal"
 	"smppbridge/bridge/provider"
-	"smppbridge/store/journal"
 )
 
 const week = 7 // days

@@ -15,14 +15,14 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus/testutil"
 
+	"smppbridge/bridge/journal"
 	"smppbridge/bridge/state"
-	"smppbridge/bridge/statetest"
+	"smppbridge/bridge/state/statetest"
 	"smppbridge/cluster/testdata/lowport"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/alerts"
 	"smppbridge/configs"
 	"smppbridge/store"
-	"smppbridge/store/journal"
 )
 
 // A site is a cluster that posts at 09:00. Its clock begins at 08:00.

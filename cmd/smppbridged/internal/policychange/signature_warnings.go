@@ -5,9 +5,9 @@ import (
 	"slices"
 	"unicode/utf8"
 
-	"smppbridge/bridge/catalog"
-	"smppbridge/bridge/counterpart"
+	"smppbridge/bridge/feature/catalog"
 	"smppbridge/bridge/provider"
+	"smppbridge/bridge/provider/counterpart"
 	"smppbridge/cmd/internal/wording"
 	"smppbridge/configs"
 )

@@ -19,10 +19,10 @@ import (
 	"strings"
 	"time"
 
-	"smppbridge/bridge/aliyun"
-	"smppbridge/bridge/aliyun/aliyunsim"
 	"smppbridge/bridge/provider"
-	"smppbridge/bridge/tencent/tencentsim"
+	"smppbridge/bridge/provider/aliyun"
+	"smppbridge/bridge/provider/sim/aliyunsim"
+	"smppbridge/bridge/provider/sim/tencentsim"
 )
 
 // These are the routes. The first two lead to different accounts at Alibaba Cloud.

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"smppbridge/bridge/aliyun/aliyunsim"
+	"smppbridge/bridge/provider/sim/aliyunsim"
 )
 
 func (t *traffic) anyReply(d *dice) *reply {

@@ -4,14 +4,14 @@ import (
 	"context"
 	"time"
 
-	"smppbridge/bridge/refusal"
+	"smppbridge/bridge/journal"
+	"smppbridge/bridge/observe/refusal"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/policytext"
 	"smppbridge/cmd/internal/refusals"
 	"smppbridge/cmd/internal/wording"
 	"smppbridge/configs"
 	"smppbridge/configs/textfile"
-	"smppbridge/store/journal"
 )
 
 // A trial tests a policy change on one account. It compares the account's failure rate during

@@ -18,8 +18,8 @@ import (
 	"strings"
 	"time"
 
-	"smppbridge/bridge/aliyun"
 	"smppbridge/bridge/provider"
+	"smppbridge/bridge/provider/aliyun"
 	"smppbridge/bridge/provider/httpcall"
 	"smppbridge/bridge/state"
 	"smppbridge/cmd/smppctl/internal/doctor"

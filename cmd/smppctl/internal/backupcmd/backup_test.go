@@ -14,8 +14,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"smppbridge/bridge/journal"
 	"smppbridge/configs"
-	"smppbridge/store/journal"
 )
 
 // Package backuptest runs the whole command with real nodes.

@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"smppbridge/bridge/aliyun"
+	"smppbridge/bridge/provider/aliyun"
 	"smppbridge/cmd/internal/accounterror"
 )
 

@@ -3,9 +3,9 @@ package doctor
 import (
 	"context"
 
-	"smppbridge/bridge/aliyun"
-	"smppbridge/bridge/aliyunintl"
 	"smppbridge/bridge/provider"
+	"smppbridge/bridge/provider/aliyun"
+	"smppbridge/bridge/provider/aliyunintl"
 )
 
 // checkAliyunIntl checks a route to Alibaba Cloud's international API. It first checks that the

@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
-	"smppbridge/bridge/aliyun"
-	"smppbridge/bridge/aliyun/aliyunsim"
+	"smppbridge/bridge/provider/aliyun"
+	"smppbridge/bridge/provider/sim/aliyunsim"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/configs"
 )

@@ -6,7 +6,7 @@ import (
 	"errors"
 	"strings"
 
-	"smppbridge/bridge/aliyun"
+	"smppbridge/bridge/provider/aliyun"
 	"smppbridge/bridge/provider/httpcall"
 	"smppbridge/cmd/internal/accounterror"
 	"smppbridge/cmd/internal/nodefiles"

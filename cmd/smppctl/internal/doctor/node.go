@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"smppbridge/bridge/aliyun"
+	"smppbridge/bridge/provider/aliyun"
 	"smppbridge/configs"
 )
 

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"time"
 
-	"smppbridge/bridge/billing"
+	"smppbridge/bridge/feature/billing"
+	"smppbridge/bridge/journal"
 	"smppbridge/cmd/internal/adminapi"
-	"smppbridge/store/journal"
 )
 
 // checkPrices names the classes that bills and budgets do not count.

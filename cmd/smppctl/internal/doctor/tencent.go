@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"smppbridge/bridge/provider"
-	"smppbridge/bridge/tencent"
+	"smppbridge/bridge/provider/tencent"
 	"smppbridge/configs"
 )
 

@@ -10,7 +10,7 @@ import (
 	"sync"
 	"testing"
 
-	"smppbridge/bridge/tencent/tencentsim"
+	"smppbridge/bridge/provider/sim/tencentsim"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/configs"
 )

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"testing"
 
-	"smppbridge/bridge/billing"
+	"smppbridge/bridge/feature/billing"
+	"smppbridge/bridge/journal"
 	"smppbridge/configs"
-	"smppbridge/store/journal"
 )
 
 func routeGroup(carrier, route, template string, ended, delivered int64) journal.Group {

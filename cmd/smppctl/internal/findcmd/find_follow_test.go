@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"smppbridge/store/journal"
+	"smppbridge/bridge/journal"
 )
 
 // Each message is returned once, however long it was open.

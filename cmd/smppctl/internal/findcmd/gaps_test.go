@@ -8,9 +8,9 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"smppbridge/bridge/journal"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/wording"
-	"smppbridge/store/journal"
 )
 
 func TestShortGapEndsAfterItsStart(t *testing.T) {

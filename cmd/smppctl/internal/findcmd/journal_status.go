@@ -8,10 +8,10 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"smppbridge/bridge/journal"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/wording"
 	"smppbridge/cmd/smppctl/internal/cli"
-	"smppbridge/store/journal"
 )
 
 // NewJournal returns the command "smppctl journal".

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"smppbridge/bridge/aliyun"
 	"smppbridge/bridge/provider"
+	"smppbridge/bridge/provider/aliyun"
 	"smppbridge/cmd/internal/policytext"
 	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/cmd/smppctl/internal/doctor"

@@ -3,7 +3,7 @@ package templatecmd
 import (
 	"errors"
 
-	"smppbridge/bridge/counterpart"
+	"smppbridge/bridge/provider/counterpart"
 	"smppbridge/configs"
 )
 

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"smppbridge/bridge/catalog"
+	"smppbridge/bridge/feature/catalog"
 	"smppbridge/bridge/provider"
 	"smppbridge/cmd/internal/wording"
 	"smppbridge/cmd/smppctl/internal/cli"

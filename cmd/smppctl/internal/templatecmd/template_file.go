@@ -14,7 +14,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"smppbridge/bridge/aliyun"
+	"smppbridge/bridge/provider/aliyun"
 	"smppbridge/cmd/internal/onboard/drafts"
 	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/cmd/smppctl/internal/onboard/filing"

@@ -5,7 +5,7 @@ import (
 	"io"
 	"strings"
 
-	"smppbridge/bridge/quality"
+	"smppbridge/bridge/feature/quality"
 	"smppbridge/cmd/internal/wording"
 	"smppbridge/cmd/smppctl/internal/cli"
 )

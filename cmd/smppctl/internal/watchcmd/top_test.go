@@ -5,9 +5,9 @@ import (
 	"testing"
 	"time"
 
+	"smppbridge/bridge/journal"
 	"smppbridge/cmd/internal/wording"
 	"smppbridge/cmd/smppctl/internal/cli"
-	"smppbridge/store/journal"
 )
 
 func TestTopRanksByRate(t *testing.T) {

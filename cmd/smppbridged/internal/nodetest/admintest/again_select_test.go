@@ -4,11 +4,11 @@ import (
 	"strings"
 	"testing"
 
+	"smppbridge/bridge/journal"
 	"smppbridge/cmd/internal/adminapi"
 	. "smppbridge/cmd/smppbridged/internal/nodetest"
 	"smppbridge/smpp"
 	"smppbridge/store"
-	"smppbridge/store/journal"
 )
 
 func TestResendSelectsNoOtherMessage(t *testing.T) {

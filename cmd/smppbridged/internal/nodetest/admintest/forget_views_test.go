@@ -8,14 +8,14 @@ import (
 	"testing"
 	"time"
 
-	"smppbridge/bridge/aliyun/aliyunsim"
+	"smppbridge/bridge/journal"
+	"smppbridge/bridge/provider/sim/aliyunsim"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/smppbridged/internal/node"
 	. "smppbridge/cmd/smppbridged/internal/nodetest"
 	"smppbridge/configs"
 	"smppbridge/smpp"
 	"smppbridge/store"
-	"smppbridge/store/journal"
 )
 
 // keepForgotten lists the views that still show a forgotten number, as the manual says.

@@ -6,9 +6,9 @@ import (
 	"strings"
 	"testing"
 
+	"smppbridge/bridge/journal/refused"
 	. "smppbridge/cmd/smppbridged/internal/nodetest"
 	"smppbridge/smpp"
-	"smppbridge/store/journal/refused"
 )
 
 // The sessions and refusals of both accounts are on n2. The user asks the two other nodes.

@@ -5,12 +5,12 @@ import (
 	"testing"
 	"time"
 
+	"smppbridge/bridge/journal"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/smppbridged/internal/node"
 	. "smppbridge/cmd/smppbridged/internal/nodetest"
 	"smppbridge/smpp"
 	"smppbridge/store"
-	"smppbridge/store/journal"
 )
 
 func TestMessageIsFoundAfterItsPurge(t *testing.T) {

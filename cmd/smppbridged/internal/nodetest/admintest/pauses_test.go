@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"smppbridge/bridge"
-	"smppbridge/bridge/aliyun/aliyunsim"
+	"smppbridge/bridge/provider/sim/aliyunsim"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/smppbridged/internal/node"
 	. "smppbridge/cmd/smppbridged/internal/nodetest"

@@ -4,10 +4,10 @@ import (
 	"fmt"
 	"testing"
 
+	"smppbridge/bridge/journal"
 	"smppbridge/cmd/internal/adminapi"
 	. "smppbridge/cmd/smppbridged/internal/nodetest"
 	"smppbridge/store"
-	"smppbridge/store/journal"
 )
 
 func TestSearchFindsTheDecimalIDOfAReceipt(t *testing.T) {

@@ -7,12 +7,12 @@ import (
 	"strings"
 	"testing"
 
-	"smppbridge/bridge/accounts"
-	"smppbridge/bridge/aliyun/aliyunsim"
+	"smppbridge/bridge/journal/refused"
+	"smppbridge/bridge/observe/accounts"
+	"smppbridge/bridge/provider/sim/aliyunsim"
 	"smppbridge/cmd/smppbridged/internal/node"
 	. "smppbridge/cmd/smppbridged/internal/nodetest"
 	"smppbridge/smpp"
-	"smppbridge/store/journal/refused"
 )
 
 func refusedSubmits(s *System, query string) (page refused.Page) {

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"smppbridge/bridge/aliyun/aliyunsim"
+	"smppbridge/bridge/provider/sim/aliyunsim"
 	"smppbridge/cmd/internal/cmpp"
 	. "smppbridge/cmd/smppbridged/internal/nodetest"
 	"smppbridge/smpp"

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"smppbridge/bridge/upstream"
+	"smppbridge/bridge/provider/upstream"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/smppbridged/internal/node"
 	. "smppbridge/cmd/smppbridged/internal/nodetest"

@@ -8,11 +8,11 @@ import (
 	"testing"
 	"time"
 
-	"smppbridge/bridge/aliyun/aliyunsim"
+	"smppbridge/bridge/journal"
+	"smppbridge/bridge/provider/sim/aliyunsim"
 	"smppbridge/cmd/internal/cmpp"
 	. "smppbridge/cmd/smppbridged/internal/nodetest"
 	"smppbridge/smpp"
-	"smppbridge/store/journal"
 )
 
 // These tests play the habits of Huawei's SMProxy and of SMSGate.

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"smppbridge/bridge/accounts"
+	"smppbridge/bridge/observe/accounts"
 	"smppbridge/cmd/internal/policytext"
 	. "smppbridge/cmd/smppbridged/internal/nodetest"
 	"smppbridge/configs"

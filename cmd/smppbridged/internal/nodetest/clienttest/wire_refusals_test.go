@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"smppbridge/bridge/accounts"
+	"smppbridge/bridge/observe/accounts"
 	"smppbridge/cmd/internal/cmpp"
 	"smppbridge/cmd/smppbridged/internal/node"
 	. "smppbridge/cmd/smppbridged/internal/nodetest"

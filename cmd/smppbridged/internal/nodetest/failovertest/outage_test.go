@@ -10,9 +10,9 @@ import (
 	"testing"
 	"time"
 
-	"smppbridge/bridge/aliyun"
-	"smppbridge/bridge/aliyun/aliyunsim"
 	"smppbridge/bridge/dispatch"
+	"smppbridge/bridge/provider/aliyun"
+	"smppbridge/bridge/provider/sim/aliyunsim"
 	"smppbridge/cmd/smppbridged/internal/node"
 	. "smppbridge/cmd/smppbridged/internal/nodetest"
 	"smppbridge/smpp"

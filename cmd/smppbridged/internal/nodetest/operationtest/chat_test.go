@@ -10,8 +10,9 @@ import (
 	"testing"
 	"time"
 
-	"smppbridge/bridge/aliyun/aliyunsim"
-	"smppbridge/bridge/refusal"
+	"smppbridge/bridge/journal"
+	"smppbridge/bridge/observe/refusal"
+	"smppbridge/bridge/provider/sim/aliyunsim"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/smppbridged/internal/node"
 	. "smppbridge/cmd/smppbridged/internal/nodetest"
@@ -19,7 +20,6 @@ import (
 	"smppbridge/configs"
 	"smppbridge/smpp"
 	"smppbridge/store"
-	"smppbridge/store/journal"
 )
 
 func TestEmptyBalanceIsPostedOnceAndRecovers(t *testing.T) {

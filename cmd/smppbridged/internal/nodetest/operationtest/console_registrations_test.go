@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"smppbridge/bridge/aliyun/aliyunsim"
+	"smppbridge/bridge/provider/sim/aliyunsim"
 	"smppbridge/cmd/internal/adminapi"
 	. "smppbridge/cmd/smppbridged/internal/nodetest"
 	"smppbridge/cmd/smppbridged/internal/problems/sitetest"

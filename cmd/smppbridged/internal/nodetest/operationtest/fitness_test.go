@@ -8,8 +8,8 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"smppbridge/bridge/aliyun"
-	"smppbridge/bridge/aliyun/aliyunsim"
+	"smppbridge/bridge/provider/aliyun"
+	"smppbridge/bridge/provider/sim/aliyunsim"
 	"smppbridge/cmd/internal/adminapi"
 	. "smppbridge/cmd/smppbridged/internal/nodetest"
 	"smppbridge/configs"

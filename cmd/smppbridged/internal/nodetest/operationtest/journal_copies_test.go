@@ -10,10 +10,10 @@ import (
 
 	"github.com/ncruces/go-sqlite3"
 
+	"smppbridge/bridge/journal"
 	"smppbridge/cmd/smppbridged/internal/node"
 	. "smppbridge/cmd/smppbridged/internal/nodetest"
 	"smppbridge/smpp"
-	"smppbridge/store/journal"
 )
 
 // The journal is a node's on-disk history of all messages. The test deletes one member's

@@ -13,7 +13,7 @@ import (
 )
 
 // These tests check that several nodes work together, and that they join, stop and leave
-// cleanly. For crash tests with real processes, see cmd/clustertest.
+// cleanly. For crash tests with real processes, see cmd/internal/e2e/clustertest.
 
 // Three nodes act as one system. It does not matter which node an ESME binds to.
 func TestThreeNodes(t *testing.T) {

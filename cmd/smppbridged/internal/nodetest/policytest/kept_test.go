@@ -8,13 +8,13 @@ import (
 	"testing"
 	"time"
 
+	"smppbridge/bridge/journal"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/cmpp"
 	"smppbridge/cmd/smppbridged/internal/node"
 	. "smppbridge/cmd/smppbridged/internal/nodetest"
 	"smppbridge/cmd/smppbridged/internal/service"
 	"smppbridge/smpp"
-	"smppbridge/store/journal"
 )
 
 func keptPhone(i int) string { return fmt.Sprint(13900000000 + i) }

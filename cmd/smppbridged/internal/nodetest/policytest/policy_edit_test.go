@@ -8,8 +8,8 @@ import (
 	"sync"
 	"testing"
 
-	"smppbridge/bridge/accountkey"
-	"smppbridge/bridge/ref"
+	"smppbridge/bridge/feature/accountkey"
+	"smppbridge/bridge/feature/ref"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/smppbridged/internal/node"
 	. "smppbridge/cmd/smppbridged/internal/nodetest"

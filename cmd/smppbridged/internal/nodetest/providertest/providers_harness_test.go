@@ -10,8 +10,8 @@ import (
 	"testing"
 	"time"
 
-	"smppbridge/bridge/aliyun/aliyunsim"
-	"smppbridge/bridge/tencent/tencentsim"
+	"smppbridge/bridge/provider/sim/aliyunsim"
+	"smppbridge/bridge/provider/sim/tencentsim"
 	"smppbridge/cmd/internal/nodefiles"
 	"smppbridge/cmd/smppbridged/internal/node"
 	. "smppbridge/cmd/smppbridged/internal/nodetest"

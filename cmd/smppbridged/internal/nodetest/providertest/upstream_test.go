@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"smppbridge/bridge/upstream"
+	"smppbridge/bridge/provider/upstream"
 	"smppbridge/cmd/smppbridged/internal/node"
 	. "smppbridge/cmd/smppbridged/internal/nodetest"
 	"smppbridge/configs"

@@ -8,11 +8,11 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"smppbridge/bridge/policy"
-	"smppbridge/bridge/statetest"
+	"smppbridge/bridge/state/statetest"
 	"smppbridge/store"
 )
 
-// counts is the part of bridge/internal/streak that judges results. No package in cmd can import it.
+// counts is the part of bridge/observe/streak that judges results. No package in cmd can import it.
 type counts interface {
 	Sent(account, route string, call store.AttemptID, phones []string, took time.Duration)
 	ObserveReport(route, phone string, call store.AttemptID, calledAt, at int64)

@@ -4,8 +4,8 @@ import (
 	"errors"
 	"strings"
 
-	"smppbridge/bridge/aliyun"
 	"smppbridge/bridge/provider"
+	"smppbridge/bridge/provider/aliyun"
 	"smppbridge/cmd/internal/accounterror"
 	"smppbridge/configs/textfile"
 )

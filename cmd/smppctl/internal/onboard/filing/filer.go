@@ -22,7 +22,7 @@ import (
 	"strings"
 	"time"
 
-	"smppbridge/bridge/aliyun"
+	"smppbridge/bridge/provider/aliyun"
 	"smppbridge/cmd/internal/onboard/drafts"
 	"smppbridge/cmd/internal/wording"
 	"smppbridge/configs/textfile"

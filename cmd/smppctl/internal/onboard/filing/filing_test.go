@@ -9,9 +9,9 @@ import (
 	"testing"
 	"time"
 
-	"smppbridge/bridge/aliyun"
-	"smppbridge/bridge/aliyun/aliyunsim"
 	"smppbridge/bridge/provider"
+	"smppbridge/bridge/provider/aliyun"
+	"smppbridge/bridge/provider/sim/aliyunsim"
 	"smppbridge/cmd/internal/onboard/drafts"
 )
 

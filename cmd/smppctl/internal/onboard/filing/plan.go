@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"smppbridge/bridge/aliyun"
 	"smppbridge/bridge/provider"
+	"smppbridge/bridge/provider/aliyun"
 	"smppbridge/bridge/template"
 	"smppbridge/cmd/internal/onboard/check"
 	"smppbridge/cmd/internal/onboard/drafts"

@@ -8,8 +8,8 @@ import (
 	"strconv"
 	"unicode/utf8"
 
-	"smppbridge/bridge/aliyun"
 	"smppbridge/bridge/provider"
+	"smppbridge/bridge/provider/aliyun"
 	"smppbridge/bridge/template"
 	"smppbridge/cmd/internal/onboard/drafts"
 	"smppbridge/configs/textfile"

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"smppbridge/bridge/aliyun"
+	"smppbridge/bridge/provider/aliyun"
 	"smppbridge/cmd/internal/onboard/drafts"
 	"smppbridge/configs"
 	"smppbridge/configs/textfile"

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"smppbridge/bridge/upstream"
+	"smppbridge/bridge/provider/upstream"
 )
 
 const (
