@@ -7,22 +7,15 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"smppbridge/bridge/policy"
+	"smppbridge/bridge/observe/streak"
 	"smppbridge/bridge/state/statetest"
 	"smppbridge/store"
 )
 
-// counts is the part of bridge/observe/streak that judges results. No package in cmd can import it.
-type counts interface {
-	Sent(account, route string, call store.AttemptID, phones []string, took time.Duration)
-	ObserveReport(route, phone string, call store.AttemptID, calledAt, at int64)
-	ObserveEnd(x store.PhoneResult, calledAt int64, template string, text []byte, answered bool)
-}
-
-// The type "results" passes messages to the product's own counts, which it gets as their Registerer.
+// The type "results" passes messages to the product's own counts.
 type results struct {
 	*prometheus.Registry
-	counts counts
+	counts *streak.Counts
 	last   message
 	late   []message // oldest first
 }
@@ -37,23 +30,10 @@ type message struct {
 }
 
 func newResults(t testing.TB) *results {
-	r := &results{Registry: prometheus.NewRegistry()}
-	policy.NewCurrent(statetest.NewNode(t), policy.Hooks{}, r)
+	r := &results{Registry: prometheus.NewRegistry(), counts: streak.New(statetest.NewNode(t))}
+	r.counts.ExportTo(r.Registry)
 	return r
 }
-
-// Register keeps only the counts.
-func (r *results) Register(c prometheus.Collector) error {
-	found, ok := c.(counts)
-	if !ok {
-		return nil
-	}
-	r.counts = found
-	return r.Registry.Register(c)
-}
-
-// MustRegister drops the other metrics of package policy.
-func (r *results) MustRegister(...prometheus.Collector) {}
 
 // next returns a new message. The events of one moment are a millisecond apart.
 func (r *results) next(e Event) message {
