@@ -7,22 +7,43 @@ import (
 	"testing"
 )
 
-func TestEveryPackageIsListed(t *testing.T) {
-	pages := readFiles(t, ".md")
-	packages := map[string]bool{}
-	for name := range readFiles(t, ".go") {
+// packages returns whether each package has a package comment.
+func packages(t *testing.T) map[string]bool {
+	packageComment := regexp.MustCompile(`(?m)^//.*\npackage `)
+	isDescribed := map[string]bool{}
+	for name, source := range readFiles(t, ".go") {
 		if !strings.HasSuffix(name, "_test.go") && !strings.Contains(name, "/testdata/") {
-			packages[path.Dir(name)] = true
+			dir := path.Dir(name)
+			isDescribed[dir] = isDescribed[dir] || packageComment.MatchString(source)
 		}
 	}
-	for name := range packages {
-		page := "bridge/README.md"
-		if rest, ok := strings.CutPrefix(name, "cmd/"); ok {
+	return isDescribed
+}
+
+func TestEveryPackageIsListed(t *testing.T) {
+	pages := readFiles(t, ".md")
+	for name := range packages(t) {
+		top, rest, _ := strings.Cut(name, "/")
+		page, entry := "bridge/README.md", "`"+top+"`"
+		switch {
+		case top == "cmd":
 			parts := strings.Split(rest, "internal/")
-			page, name = "cmd/README.md", parts[len(parts)-1]
+			page, entry = "cmd/README.md", "`"+parts[len(parts)-1]+"`"
+		case top == "bridge" && rest != "":
+			folder, _, _ := strings.Cut(rest, "/")
+			entry = "\n| `" + folder + "` |"
 		}
-		if !strings.Contains(pages[page], "`"+name+"`") {
-			t.Errorf("%s does not list the package `%s`", page, name)
+		if !strings.Contains(pages[page], entry) {
+			t.Errorf("%s lacks %s, for the package %s", page, strings.TrimSpace(entry), name)
+		}
+	}
+}
+
+// The map names only folders, and leaves the rest to these comments.
+func TestEveryPackageHasAComment(t *testing.T) {
+	for name, isDescribed := range packages(t) {
+		if !isDescribed {
+			t.Errorf("%s has no package comment", name)
 		}
 	}
 }
