@@ -1,49 +1,10 @@
 package refused
 
 import (
-	"context"
-	"errors"
 	"time"
 
 	"github.com/ncruces/go-sqlite3"
-
-	"smppbridge/cluster/gather"
 )
-
-// A nodeCount is one node's answer to Count.
-type nodeCount struct {
-	Refused int64 `json:"refused"`
-}
-
-// Key implements gather.Item. Each node returns only one item.
-func (nodeCount) Key() string { return "count" }
-
-// Count returns how many of an account's submits the whole cluster refused in a period. It also
-// returns the nodes that did not respond.
-func (l *Log) Count(ctx context.Context, account string, since, before time.Time) (sum int64, _ []gather.Unanswered) {
-	counts, unanswered := l.counts.Collect(ctx, Query{Account: account, Since: since, Before: before})
-	for _, c := range counts {
-		sum += c.Refused
-	}
-	return sum, unanswered
-}
-
-func (l *Log) countLocal(_ context.Context, q Query) (counts []nodeCount, err error) {
-	if l.opts.Path == "" {
-		return nil, errors.New("the journal is disabled")
-	}
-	err = l.withFile(func() error {
-		if err := l.write(); err != nil || l.file.conn == nil {
-			return err
-		}
-		const sql = "SELECT count(*) FROM refused WHERE system_id = ? AND at >= ? AND at < ? AND reason <> ?"
-		return l.file.query(sql, []any{q.Account, q.Since, q.Before, ReasonReply}, func(row *sqlite3.Stmt) bool {
-			counts = []nodeCount{{row.ColumnInt64(0)}}
-			return false
-		})
-	})
-	return counts, err
-}
 
 // A Counter keeps sums of a Log's refusals, so that a count need not read the file.
 type Counter interface {

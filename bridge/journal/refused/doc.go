@@ -6,7 +6,7 @@
 //	log.go    queues refusals in memory, and writes them in the background
 //	file.go   holds the SQLite file, and removes old and surplus records
 //	find.go   searches all nodes
-//	count.go  counts an account's records on all nodes, and reads the file for a Counter
+//	count.go  reads the file for a Counter
 //	erase.go  deletes the records of phone numbers that must be erased
 //
 // A client gets its response without waiting for the refusal to be written. A crash therefore

@@ -47,9 +47,8 @@ type Options struct {
 
 // A Log keeps the refused submits of this node.
 type Log struct {
-	opts   Options
-	lists  *gather.List[search, item]
-	counts *gather.List[Query, nodeCount]
+	opts  Options
+	lists *gather.List[search, item]
 
 	queueMu sync.Mutex
 	queue   batch // guarded by queueMu
@@ -82,7 +81,6 @@ func New(o Options) *Log {
 	}
 	l := &Log{opts: o, queue: newBatch(), file: file{path: o.Path, capacity: maxRecords}}
 	l.lists = gather.NewList(o.Nodes, "refused", l.findLocal)
-	l.counts = gather.NewList(o.Nodes, "refused-count", l.countLocal)
 	return l
 }
 

@@ -77,12 +77,6 @@ func TestFiltersAndPages(t *testing.T) {
 	r.add(2, "bank", "12")
 	r.Add(refusal.Submit{At: middle, Account: "bank", Phone: phone, Reason: ReasonReply})
 	r.restart()
-	for since, want := range map[time.Time]string{middle.Add(-time.Second): "3 0", middle: "0 2"} {
-		shop, _ := r.Count(t.Context(), "shop", since, since.Add(time.Second))
-		if bank, _ := r.Count(t.Context(), "bank", since, since.Add(time.Second)); fmt.Sprint(shop, bank) != want {
-			t.Errorf("counts of the second at %v = %d %d, want %s", since, shop, bank, want)
-		}
-	}
 	for q, want := range map[Query]int{
 		{}: 5, {Account: "bank"}: 2, {Reason: "cap"}: 0, {Reason: "rate"}: 5, {Since: middle}: 2, {Before: middle}: 3,
 		{Phone: "+86 138-0013-8000"}: 3, {Phone: "138****8000"}: 3, {Phone: "12"}: 2, {Reason: "reply"}: 1, {Limit: 10_000}: 5,

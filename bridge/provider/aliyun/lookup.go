@@ -107,9 +107,6 @@ func (t *Table) lookupPrefix(code string) (row, bool) {
 	return row{}, false
 }
 
-// commandStatus maps a result code of the API to the command_status for a submit_sm_resp.
-func (t *Table) commandStatus(code string) uint32 { return t.lookup(code, 0).status }
-
 // StatusOfErr maps the "err" field of a receipt to a command_status. The bridge needs this when
 // it delays a submit_sm_resp until the API has answered. Unknown values map to
 // ESME_RSUBMITFAIL. If several rows have the same "err" field, the first row is used. The

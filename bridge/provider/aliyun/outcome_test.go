@@ -151,7 +151,7 @@ func TestOutcomes(t *testing.T) {
 			t.Errorf("%s: Ending = %d, want EndRejected", want.code, a.Ending)
 		}
 		if status == 200 {
-			if got := builtin.commandStatus(a.Code); got != want.status {
+			if got := builtin.lookup(a.Code, 0).status; got != want.status {
 				t.Errorf("%s: command_status %#x, want %#x", want.code, got, want.status)
 			}
 		}
@@ -212,7 +212,7 @@ func TestPhoneLimits(t *testing.T) {
 		if a.Kind != tt.kind || a.Code != tt.code || a.After != tt.after || a.Err != tt.err || a.Account {
 			t.Errorf("API message %q: answer = %+v, want Kind=%d Code=%s After=%v Err=%s", tt.message, a, tt.kind, tt.code, tt.after, tt.err)
 		}
-		if got := builtin.commandStatus(a.Code); got != tt.status {
+		if got := builtin.lookup(a.Code, 0).status; got != tt.status {
 			t.Errorf("%q: command_status %#x, want %#x", tt.message, got, tt.status)
 		}
 	}
@@ -236,8 +236,8 @@ func TestCommandStatusOfOwnCodes(t *testing.T) {
 		"unsupported": 0x33, "timeout": 0x08, "connection_lost": 0x08, "redirected": 0x08, "bad_answer": 0x08,
 		"server_error": 0x08, "sdk_panic": 0x08, "other": 0x45,
 	} {
-		if got := builtin.commandStatus(code); got != want {
-			t.Errorf("commandStatus(%s) = %#x, want %#x", code, got, want)
+		if got := builtin.lookup(code, 0).status; got != want {
+			t.Errorf("command_status of %s = %#x, want %#x", code, got, want)
 		}
 	}
 }
