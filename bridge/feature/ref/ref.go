@@ -1,4 +1,4 @@
-// Package ref handles the "ref" of the HTTP API, which is the caller's own name for a message.
+// Package ref handles the "ref" of the HTTP API: the caller's name for a message, and its idempotency key.
 //
 // A store.Message has no field for a ref, so two other fields are used:
 //
