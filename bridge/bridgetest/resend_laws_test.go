@@ -48,6 +48,9 @@ func generateResendScene(seed uint64) lawScene {
 		{"hour", "phone-off -"},
 		{"resubmit", "parts -"},
 	}
+	if rnd.IntN(4) == 0 { // The client resubmits while a copy waits, and that fails too.
+		scene = append(scene[:2], sceneStep{"fail"}, sceneStep{"resend"}, stepPattern{"resubmit", "parts -"}.draw(rnd), sceneStep{"fail", "newest"})
+	}
 	for range 2 + rnd.IntN(8) {
 		scene = append(scene, patterns[rnd.IntN(len(patterns))].draw(rnd))
 	}
