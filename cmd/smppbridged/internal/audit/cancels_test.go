@@ -45,6 +45,20 @@ func TestCancellerIsNamedOnlyWithEvidence(t *testing.T) {
 	}
 }
 
+func TestCancellerOfACopyThatWasQueuedDuringTheCancel(t *testing.T) {
+	at := time.Date(2026, 1, 5, 9, 0, 0, 0, time.UTC)
+	entries := []adminapi.AuditEntry{{By: "li", Action: actionCancel, Target: "account=shop before=2026-01-05T09:00:00Z", At: at}}
+	for copyOf, want := range map[string]string{"0000000001": "operator/li", "": "client/"} {
+		m := adminapi.Message{CopyOf: copyOf}
+		m.SystemID = "shop"
+		m.AcceptedAt = at.Add(5 * time.Second)
+		m.ChangedAt = at.Add(6 * time.Second)
+		if party, operator := cancellerOf(entries, &m); party+"/"+operator != want {
+			t.Errorf("copy of %q: canceller = %s/%s, want %s", copyOf, party, operator, want)
+		}
+	}
+}
+
 // A message whose retry an operator has cancelled can end days later. After its purge, only its
 // history shows that it was under way.
 func TestCancellerOfAMessageThatEndsLate(t *testing.T) {
