@@ -39,6 +39,7 @@ func (s *submission) keepsResult(i int) bool {
 // refusals. Package keptlist has the figures of its alerts.
 func (a *Acceptor) countKept(s *submission) {
 	a.metrics.submits.WithLabelValues(s.account.SystemID, smpp.StatusOK.String()).Inc()
+	a.metrics.countMessage(s.account.SystemID, s.isLaterPart)
 }
 
 // reportKept reports the unmatched text of s, which is kept for at least one phone.

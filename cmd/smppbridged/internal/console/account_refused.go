@@ -1,9 +1,11 @@
 package console
 
 import (
+	"net/http"
 	"net/url"
 	"time"
 
+	"smppbridge/bridge/journal"
 	"smppbridge/bridge/journal/refused"
 	"smppbridge/cmd/internal/adminapi"
 )
@@ -43,6 +45,11 @@ func refusedPage(r *request) (err error) {
 	found, err := adminapi.FindRefused.Call(r.Context(), r, q, nil)
 	if err != nil {
 		return err
+	}
+	if len(found.Refused) == 0 { // A removed account can still have refusals.
+		if unknown := r.unknownName(journal.Filter{Account: q.Account}); unknown != "" {
+			return &statusError{Status: http.StatusNotFound, Text: unknown}
+		}
 	}
 	view := refusedView{Page: found, Account: q.Account, Title: r.t("traffic.refused"), Before: q.Before}
 	if q.Account != "" {

@@ -4,9 +4,9 @@ tests:
   - name: joined texts match no template, although their parts were accepted
     interval: 1m
     input_series:
-      - {series: 'smppbridge_bridge_submits_total{account="a",status="ESME_ROK"}', values: 0+30x20}
+      - {series: 'smppbridge_bridge_submitted_messages_total{account="a"}', values: 0+30x20}
       - {series: 'smppbridge_bridge_refused_texts_total{account="a"}', values: 0+10x20}
-      - {series: 'smppbridge_bridge_submits_total{account="keeps",status="ESME_ROK"}', values: 0+30x20}
+      - {series: 'smppbridge_bridge_submitted_messages_total{account="keeps"}', values: 0+30x20}
       - {series: 'smppbridge_bridge_unmatched_total{account="keeps"}', values: 0+10x20}
     promql_expr_test:
       - expr: count(ALERTS{alertname="SmppbridgeTextsUnmatched",alertstate="firing"})

@@ -97,3 +97,49 @@ func TestAdviceAtLimitsAndBlocks(t *testing.T) {
 		c.Browse(200, "/messages/"+id).Shows("has opted out or is blocked")
 	})
 }
+
+func TestPagesOfAnUnknownAccount(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		s := StartSystem(t)
+		c := UserAt(t, s.HTTPAddr.String())
+		const unknown = "has no account “other”"
+		for _, page := range strings.Fields("refused settings password remove texts texts/drafts.yaml texts/left.csv kept") {
+			c.Browse(404, "/accounts/other/"+page).Shows(unknown)
+		}
+		c.Browse(200, "/accounts/otp/refused").Shows("No refused submit")
+
+		s.Bind("otp", smpp.Transmitter).Submit(Phone, "no template fits this text")
+		renamed := strings.Replace(string(s.Store.Policy().Doc), "system_id: otp", "system_id: new", 1)
+		Want(t, "error of PutPolicy", s.PutPolicy(t.Context(), []byte(renamed)), nil)
+		c.Browse(200, "/accounts/otp/refused").Shows("139****5678")
+	})
+}
+
+func TestConcatenatedMessageCountsOnce(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		s := StartSystem(t)
+		c := UserAt(t, s.HTTPAddr.String())
+		const migration = "/accounts/otp/texts?from=sample"
+		c.Browse(200, migration).Submit(200, "Collect messages")
+		client := s.Bind("otp", smpp.Transceiver)
+		submitInParts := func(ref uint16, parts ...string) {
+			var id string
+			for i, text := range parts {
+				header := smpp.Concat{Ref: ref, Total: uint8(len(parts)), Seq: uint8(i + 1)}.AppendUDH(nil)
+				id = client.MustSubmit(Phone, text, func(m *smpp.SubmitSM) {
+					m.ESMClass = smpp.ESMClassUDHI
+					m.ShortMessage = string(header) + m.ShortMessage
+				})
+			}
+			client.Receipt(id)
+		}
+		submitInParts(1, "您的验证码是1234，", "5分钟内有效，请勿泄露。")
+		for ref := range uint16(3) {
+			submitInParts(2+ref, "no template ", "fits ", "this text")
+		}
+
+		time.Sleep(time.Minute) // The console caches the problems.
+		c.Browse(200, "/accounts/otp").Shows("75.0% of the messages match no template", "No template: 3")
+		c.Browse(200, migration).Shows("3 collected")
+	})
+}

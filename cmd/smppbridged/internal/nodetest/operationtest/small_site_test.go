@@ -19,8 +19,8 @@ import (
 )
 
 var (
-	judgedMetric = regexp.MustCompile(`^smppbridge_(aliyun_calls_total|bridge_((invalid_)?submits_total|refused_texts_total|outcomes_total|` +
-		`(template_)?results_total|failures_total|route_(refused|failed_.*)|(recent|distinct)_failures|last_(failure|success)_timestamp_seconds))$`)
+	judgedMetric = regexp.MustCompile(`^smppbridge_(aliyun_calls_total|bridge_((invalid_)?submits_total|refused_texts_total|submitted_messages_total|` +
+		`outcomes_total|(template_)?results_total|failures_total|route_(refused|failed_.*)|(recent|distinct)_failures|last_(failure|success)_timestamp_seconds))$`)
 	// The dispatcher can examine an unmatched long text more than once.
 	dependsOnTime = regexp.MustCompile(`timestamp|retry|isv\.|InvalidAccessKeyId|refused_texts_total`)
 )

@@ -129,7 +129,7 @@ func (n *Node) Play(e Event) {
 	case NoReport, OnePhoneNoReport:
 		n.send(e)
 	case Overloaded, OneOverloaded:
-		n.series["bridge_submits_total"+account+" status=ESME_RMSGQFUL"]++
+		n.respond("ESME_RMSGQFUL")
 		n.noteDistinct(overloaded, e)
 		n.noteIfNew("overload", e)
 	case NoBalance, KeyRevoked:
@@ -143,7 +143,7 @@ func (n *Node) Play(e Event) {
 			n.series["bridge_route_refused"+route] = 1
 		}
 	case OptedOut:
-		n.series["bridge_submits_total"+account+" status=ESME_RINVDSTADR"]++
+		n.respond("ESME_RINVDSTADR")
 	case BadNumber, OneBadNumber:
 		n.refuse("ESME_RINVDSTADR", e)
 	case BadText, OneBadText:
@@ -156,6 +156,7 @@ func (n *Node) Play(e Event) {
 	case BadLongText:
 		n.accept()
 		n.accept()
+		n.series["bridge_submitted_messages_total"+account]-- // The two parts are one message.
 		n.series["bridge_refused_texts_total"+account]++
 		n.series["bridge_results_total"+account+" state=failed error=031"]++
 		n.series["bridge_failures_total error=031"]++
@@ -191,8 +192,13 @@ func failures(list []bool) (count int) {
 	return count
 }
 
+func (n *Node) respond(status string) {
+	n.series["bridge_submits_total"+account+" status="+status]++
+	n.series["bridge_submitted_messages_total"+account]++
+}
+
 func (n *Node) accept() {
-	n.series["bridge_submits_total"+account+" status=ESME_ROK"]++
+	n.respond("ESME_ROK")
 	n.failed["submit"], n.lastSuccess["submit"] = nil, time.Now()
 	n.failed["new_submit"], n.lastSuccess["new_submit"], n.failed["overload"] = nil, time.Now(), nil
 	n.refusedBefore = n.refusedOnce
@@ -204,7 +210,7 @@ func (n *Node) accept() {
 }
 
 func (n *Node) refuse(status string, e Event) {
-	n.series["bridge_submits_total"+account+" status="+status]++
+	n.respond(status)
 	n.series["bridge_invalid_submits_total"+account]++
 	n.note("submit", true, 100)
 	n.noteIfNew("new_submit", e)
