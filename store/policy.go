@@ -17,7 +17,8 @@ const (
 // policyCommandVersion is the first cluster version that stores the command of a policy version.
 const policyCommandVersion = 7
 
-// acceptingPolicyVersion is the first cluster version that keeps the policy version of every stored message.
+// acceptingPolicyVersion is the first cluster version that keeps the policy version of every stored message,
+// and gives a joined message the oldest version of its parts.
 const acceptingPolicyVersion = 15
 
 // ChangePolicy is a command that adds a policy version. Unlike PutPolicy, it also stores the
@@ -75,7 +76,7 @@ func applyChangePolicy(t *txn, c *ChangePolicy) *PolicyResult {
 //   - versions that were replaced less than policyGrace before that message was accepted, or before now
 //
 // The first rule alone is not enough. A replace_sm gives the oldest message a newer version than
-// later ones have, and a joined message has the version of its first part.
+// later ones have, and a joined message has the version of its earliest part.
 func deletePolicies(t *txn, keepFrom uint64) {
 	neededAt := t.at
 	if key, oldest := t.bucket(bktMessages).Cursor().First(); oldest != nil {

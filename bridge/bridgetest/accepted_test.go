@@ -144,6 +144,34 @@ func TestTextPassesToAnotherCode(t *testing.T) {
 	}
 }
 
+func TestPartsOutOfOrderKeepTheirMeaning(t *testing.T) {
+	inTransfers(t, func(t *testing.T, r *rig, e *esme) {
+		e.accepted("乙。", udh8(1, 2, 2))
+		r.putTransfers(transferWording, turnedWording+approvedTransfer)
+		e.accepted("转账：甲，", udh8(1, 2, 1))
+		pass(time.Second)
+		wantValue(t, "err", r.status(r.state.Store.LastNumber()).Err, errcode.TemplateEdited)
+		wantRecipients(t, r.api, 0)
+	})
+}
+
+func TestRealMessageIsNoDuplicateOfPartsAcrossASwitch(t *testing.T) {
+	inRig(t, func(t *testing.T, r *rig) {
+		e := r.bind("any", smpp.Transmitter)
+		r.setAny("dedupe: 1h, dry_run: true")
+		e.accepted("lo", udh8(1, 2, 2))
+		r.setAny("dedupe: 1h, dry_run: false")
+		e.accepted("hel", udh8(1, 2, 1))
+		pass(time.Second)
+		wantRecipients(t, r.api, 0)
+
+		e.accepted("hel", udh8(2, 2, 1))
+		e.accepted("lo", udh8(2, 2, 2))
+		pass(time.Second)
+		wantRecipients(t, r.api, 1)
+	})
+}
+
 // The lost node may have sent the message on a route without queries, whatever the account's mode is by now.
 func TestRecoveryDuringADryRunDoublesNothing(t *testing.T) {
 	lost := &lostAPI{mute: "main", sent: func(int32) ([]provider.SentSMS, error) { return nil, nil }}
