@@ -146,6 +146,7 @@ func (s *contentStage) sendByTLV(r *contentRequest, text string, params map[stri
 	})
 }
 
+// sendInParts submits two parts. With the option "open", the one that comes last follows the next edit.
 func (s *contentStage) sendInParts(r *contentRequest) {
 	r.sentence = r.text
 	r.isLong = true
@@ -153,8 +154,28 @@ func (s *contentStage) sendInParts(r *contentRequest) {
 	characters := []rune(r.text)
 	half := len(characters) / 2
 	s.reference++
-	s.submit(r, string(characters[:half]), udh8(s.reference, 2, 1))
-	s.submit(r, string(characters[half:]), udh8(s.reference, 2, 2))
+	part := func(text []rune, number uint8) func() {
+		header := udh8(s.reference, 2, number)
+		return func() { s.client.answer(string(text), header, r.address) }
+	}
+	first, last := part(characters[:half], 1), part(characters[half:], 2)
+	if r.has("reversed") {
+		first, last = last, first
+	}
+	s.expect(r)
+	first()
+	if r.has("open") {
+		s.lastParts = append(s.lastParts, last)
+		return
+	}
+	last()
+}
+
+func (s *contentStage) sendLastParts() {
+	for _, send := range s.lastParts {
+		send()
+	}
+	s.lastParts = nil
 }
 
 // sendAsReplacement submits a scheduled code, and replaces its text.

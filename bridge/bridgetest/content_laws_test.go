@@ -58,10 +58,12 @@ var (
 		"- - - abroad",
 		"- - wide",
 		"- - twice",
+		"- reversed",
+		"- open",
 	}
 	contentEditPattern = stepPattern{
 		"edit",
-		"renamed swapped reworded extended turned turned remapped successor successor2 resigned resigned2 no-pickup",
+		"renamed swapped reworded extended turned turned moved moved remapped successor successor2 resigned resigned2 no-pickup",
 		"- end-waiting",
 	}
 	contentPatterns = []stepPattern{
@@ -138,7 +140,7 @@ func (s *contentStage) hasValuesInSlots(m *contentSubmit, text string) bool {
 // judgeStop judges an edit that would end m with err 092. The caller must hold s.mu.
 func (s *contentStage) judgeStop(m *contentSubmit, next contentSite) {
 	hasOtherNames := m.kind == "visit" && m.site.differsIn(next, "renamed", "swapped", "extended", "reworded")
-	isReadInOtherOrder := m.kind == "transfer" && m.site.differsIn(next, "turned")
+	isReadInOtherOrder := m.kind == "transfer" && m.site.differsIn(next, "turned", "moved")
 	if !hasOtherNames && !isReadInOtherOrder {
 		s.verdict[lawOfEdits] = fmt.Sprintf("stops %v", m.sceneStep)
 	}

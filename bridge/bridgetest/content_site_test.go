@@ -39,6 +39,7 @@ var contentRouteSettings = map[string]string{
 //	renamed, swapped, extended  change the variables of "visit", in the policy and at the providers
 //	reworded                    reverses the slots in the client's wording of "visit"
 //	turned                      swaps the values in the client's wording of "transfer", which has no labels
+//	moved                       does so too, and gives the template another code
 //	remapped                    reverses the slots at Tencent Cloud
 //	successor, successor2       replace the template of "visit"
 //	resigned, resigned2         replace the signature
@@ -114,7 +115,8 @@ func (s contentSite) tencentSlots(kind string) []slot {
 // clientText returns the client's wording, with the values that fill returns.
 func (s contentSite) clientText(kind string, fill func(slot) string) string {
 	slots := s.slots(kind)
-	isReversed := kind == "visit" && s.has("reworded") || kind == "transfer" && s.has("turned")
+	isTurned := s.has("turned") != s.has("moved")
+	isReversed := kind == "visit" && s.has("reworded") || kind == "transfer" && isTurned
 	if isReversed {
 		slices.Reverse(slots)
 	}
@@ -155,6 +157,9 @@ func (s contentSite) signature() string { return lastName(s.signatures()) }
 func (s contentSite) codes(kind string) []string {
 	if kind == "visit" {
 		return []string{"SMS_0", "SMS_10", "SMS_20"}[:s.replacements("successor")+1]
+	}
+	if kind == "transfer" && s.has("moved") {
+		return []string{"SMS_16"}
 	}
 	return []string{fmt.Sprint("SMS_", slices.Index(contentKinds, kind))}
 }

@@ -26,8 +26,9 @@ type contentStage struct {
 	*rig
 	journal   *journal.Journal
 	client    *esme
-	serial    int   // of the last phone or value
-	reference uint8 // of the last long message
+	serial    int      // of the last phone or value
+	reference uint8    // of the last long message
+	lastParts []func() // submit what the open messages lack
 	paused    map[contentPause]bool
 
 	mu      sync.Mutex // guards the fields below against the providers' calls
@@ -96,6 +97,7 @@ func (s *contentStage) take(step sceneStep, first store.Number) {
 		}
 	case "edit":
 		s.edit(step)
+		s.sendLastParts()
 	case "pause":
 		s.toggle(contentPause{policy.PauseAccount, "a"})
 	case "failover":
@@ -109,6 +111,7 @@ func (s *contentStage) take(step sceneStep, first store.Number) {
 
 // drain lets the scene's messages go out, and cancels the rest, so that none waits for the next scene.
 func (s *contentStage) drain() {
+	s.sendLastParts()
 	for pause := range s.paused {
 		s.toggle(pause)
 	}
