@@ -27,6 +27,9 @@ func benchRig(b *testing.B) *rig {
 		b.Fatal(err)
 	}
 	r := &rig{t: b, node: &statetest.Cluster{Store: st}, api: new(api), listener: smpptest.NewListener()}
+	if _, err := r.node.Apply(&store.Raise{Version: store.Version}); err != nil {
+		b.Fatal(err)
+	}
 	r.putPolicy(promisePolicy)
 	if r.Bridge, err = bridge.New(bridge.Config{NodeID: "n1", Cluster: forgetful{r.node}, Store: st, Sender: r.api, Paused: true}); err != nil {
 		b.Fatal(err)
