@@ -14,14 +14,15 @@ import (
 
 	"smppbridge/bridge"
 	"smppbridge/bridge/httpapi"
+	"smppbridge/bridge/state"
 	"smppbridge/bridge/state/statetest"
 	"smppbridge/smpp"
 	"smppbridge/smpp/smpptest"
 	"smppbridge/store"
 )
 
-// benchRig starts a bridge that accepts messages but sends none.
-func benchRig(b *testing.B) *rig {
+// benchRig starts a bridge that accepts messages but sends none. It commits through the given cluster.
+func benchRig(b *testing.B, cluster func(*statetest.Cluster) state.Cluster) *rig {
 	st, err := store.Open(filepath.Join(b.TempDir(), "state"), store.Options{ClusterID: "sms", NoSync: true, MmapSize: 1 << 30})
 	if err != nil {
 		b.Fatal(err)
@@ -31,7 +32,7 @@ func benchRig(b *testing.B) *rig {
 		b.Fatal(err)
 	}
 	r.putPolicy(promisePolicy)
-	if r.Bridge, err = bridge.New(bridge.Config{NodeID: "n1", Cluster: forgetful{r.node}, Store: st, Sender: r.api, Paused: true}); err != nil {
+	if r.Bridge, err = bridge.New(bridge.Config{NodeID: "n1", Cluster: cluster(r.node), Store: st, Sender: r.api, Paused: true}); err != nil {
 		b.Fatal(err)
 	}
 	ctx, cancel := context.WithCancel(context.Background())
@@ -49,7 +50,7 @@ func benchRig(b *testing.B) *rig {
 // BenchmarkHTTPSend measures how long the HTTP handler takes to accept a message. The time does
 // not include the network, authentication or fsync.
 func BenchmarkHTTPSend(b *testing.B) {
-	h := bridge.NewHTTPHandler(benchRig(b).Bridge, httpapi.Config{Authenticate: func(*http.Request, []byte) (httpapi.Caller, error) {
+	h := bridge.NewHTTPHandler(benchRig(b, newForgetful).Bridge, httpapi.Config{Authenticate: func(*http.Request, []byte) (httpapi.Caller, error) {
 		return httpapi.Caller{Account: "any"}, nil
 	}})
 	var refs atomic.Int64
@@ -70,7 +71,7 @@ func BenchmarkHTTPSend(b *testing.B) {
 // BenchmarkSubmit measures the path from submit_sm to submit_sm_resp. One session submits as
 // fast as its window allows. The store does not fsync.
 func BenchmarkSubmit(b *testing.B) {
-	r := benchRig(b)
+	r := benchRig(b, newForgetful)
 	e := r.bind("any", smpp.Transmitter)
 	pdu := smpp.Append(nil, smpp.StatusOK, 7, submitSM("您好"))
 	b.ReportAllocs()
@@ -96,6 +97,8 @@ func BenchmarkSubmit(b *testing.B) {
 
 // forgetful is a statetest.Cluster that applies commands without keeping a list of them.
 type forgetful struct{ *statetest.Cluster }
+
+func newForgetful(c *statetest.Cluster) state.Cluster { return forgetful{c} }
 
 // Propose implements Cluster.
 func (n forgetful) Propose(_ context.Context, cmd store.Command) (store.Result, error) {

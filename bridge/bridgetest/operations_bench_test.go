@@ -2,16 +2,12 @@ package bridgetest
 
 import (
 	"context"
-	"path/filepath"
-	"sync"
 	"testing"
 	"time"
 
-	"smppbridge/bridge"
 	"smppbridge/bridge/state"
 	"smppbridge/bridge/state/statetest"
 	"smppbridge/smpp"
-	"smppbridge/smpp/smpptest"
 	"smppbridge/store"
 )
 
@@ -29,25 +25,11 @@ func BenchmarkOperations(b *testing.B) {
 }
 
 func benchmarkOperations(b *testing.B, takes time.Duration, ask func(store.Number) smpp.PDU) {
-	st, err := store.Open(filepath.Join(b.TempDir(), "state"), store.Options{ClusterID: "sms", NoSync: true, MmapSize: 1 << 30})
-	if err != nil {
-		b.Fatal(err)
-	}
-	r := &rig{t: b, node: &statetest.Cluster{Store: st}, api: new(api), listener: smpptest.NewListener()}
-	r.putPolicy(promisePolicy)
-	slow := &slowNode{slowSync: slowSync{Cluster: r.node}}
-	if r.Bridge, err = bridge.New(bridge.Config{NodeID: "n1", Cluster: slow, Store: st, Sender: r.api, Paused: true}); err != nil {
-		b.Fatal(err)
-	}
-	ctx, cancel := context.WithCancel(context.Background())
-	srv := smpp.NewServer(smpp.Config{SystemID: "rig"}, r.Bridge)
-	var running sync.WaitGroup
-	running.Go(func() { _ = r.Run(ctx) })
-	running.Go(func() { _ = srv.Serve(ctx, r.listener) })
-	defer func() { cancel(); running.Wait(); st.Close() }()
-	if err := r.Announce(ctx); err != nil {
-		b.Fatal(err)
-	}
+	slow := new(slowNode)
+	r := benchRig(b, func(c *statetest.Cluster) state.Cluster {
+		slow.Cluster = c
+		return slow
+	})
 	e := r.bind("any", smpp.Transmitter)
 	numbers := make([]store.Number, b.N)
 	for i := range numbers {
