@@ -19,6 +19,7 @@ import (
 	"smppbridge/configs/credfile"
 	"smppbridge/configs/textfile"
 	"smppbridge/store"
+	"smppbridge/store/filelock"
 )
 
 // A Change edits the configuration of an existing node, and replaces files that it names. The old
@@ -210,9 +211,10 @@ func (c *Change) Lock() (unlock func(), err error) {
 	if err != nil {
 		return nil, err
 	}
-	unlock = func() { _ = dir.Close() }
+	lock, err := filelock.Lock(dir)
+	unlock = func() { _ = lock.Close() }
 	// Some network file systems cannot lock a folder. They get only the comparison.
-	isLocked := errors.Is(unix.Flock(int(dir.Fd()), unix.LOCK_EX|unix.LOCK_NB), unix.EWOULDBLOCK)
+	isLocked := errors.Is(err, filelock.ErrLocked)
 	wasEdited := !holds(c.File, c.config) || slices.ContainsFunc(c.files, func(r replacement) bool { return !holds(r.path, r.old) })
 	if isLocked || wasEdited {
 		unlock()
