@@ -222,6 +222,13 @@ func TestFirstLogin(t *testing.T) {
 		login.Stdin = strings.NewReader(password + "\n")
 		n.check(login.Run())
 		n.run("policy show --http " + listener)
+
+		added := n.runWithNotes("account add web --protocol http --sign 青禾书店")
+		open := regexp.MustCompile(`(?m)^smppctl (config open api .*)`).FindStringSubmatch(added)
+		if open == nil {
+			t.Fatalf("account add names no command for this node:\n%s", added)
+		}
+		n.run(open[1] + " --dry-run")
 	})
 	n.check(os.RemoveAll(dir + "/data"))
 	whileRunning("", "has run before", func() {

@@ -31,6 +31,9 @@ type Client struct {
 	HTTP   *http.Client // default: a client built from Addr and CAFile
 	// Language is the optional value of [LanguageHeader]. Leave it empty if a program reads the responses.
 	Language string
+	// IgnoresEnvOnSocket keeps a token in [TokenEnv] from the admin socket. It is for command
+	// lines that name the socket, or that work on the node's own files.
+	IgnoresEnvOnSocket bool
 
 	secret bool // whether the request or its response contains a secret
 }
@@ -64,6 +67,9 @@ func (c Client) Download(ctx context.Context, op *Spec, query url.Values, args .
 // node's error message.
 func (c Client) do(ctx context.Context, method, path string, body any) (*http.Response, error) {
 	c.Addr = c.Address()
+	if isSocket(c.Addr) {
+		c.Tokens = c.tokensOnSocket()
+	}
 	var octets []byte
 	if body != nil {
 		var err error

@@ -199,9 +199,8 @@ func post(op adminapi.Operation[adminapi.Empty, adminapi.Paused], nodes ...*node
 	})
 }
 
-// lastEntry matches the Raft term and log index in the output of "smppbridged recover". The
-// term is optional, because the previous release does not print it.
-var lastEntry = regexp.MustCompile(`(?m)^(?:term +(\d+)\n)?index +(\d+)`)
+// lastEntry matches the Raft term and log index in the output of "smppbridged recover".
+var lastEntry = regexp.MustCompile(`(?m)^term +(\d+)\nindex +(\d+)`)
 
 // recoverNewest recovers the cluster from the node with the newest Raft log. It compares terms
 // first, then indexes.

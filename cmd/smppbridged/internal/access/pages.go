@@ -14,6 +14,9 @@ func (g *Guard) Identify(r *http.Request, need adminapi.Role) (Caller, error) {
 
 // Visitor returns an anonymous Caller with the role None, for a request that needs no login.
 func (g *Guard) Visitor(r *http.Request) Caller {
+	if OnSocket(r) {
+		return Caller{Name: NameAnonymous, Address: adminapi.SocketName}
+	}
 	client := g.proxies.ClientOf(r)
 	return Caller{Name: NameAnonymous, Address: client.Addr.Addr().String(), Encrypted: client.Encrypted}
 }

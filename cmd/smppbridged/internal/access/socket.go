@@ -44,3 +44,6 @@ func OnSocket(r *http.Request) bool {
 	_, ok := r.Context().Value(http.LocalAddrContextKey).(*net.UnixAddr)
 	return ok
 }
+
+// isRoot reports whether r has the rights of the admin socket. A request with a token has only the token's.
+func isRoot(r *http.Request) bool { return OnSocket(r) && r.Header.Get("Authorization") == "" }

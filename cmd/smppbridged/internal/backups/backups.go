@@ -16,7 +16,7 @@ import (
 
 const (
 	space    = "backup"
-	firstKey = "first" // exists after the first backup; older releases read and write it too
+	firstKey = "first" // exists after the first backup
 	lastKey  = "last"
 
 	// In this space, each node with a schedule has a record. The record outlasts the node's

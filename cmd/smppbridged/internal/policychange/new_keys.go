@@ -33,12 +33,13 @@ type policyKey struct {
 
 // addedKey returns the newest key of next that neither the cluster version knows, nor the policy in
 // force has. It reads the documents, because a key with its default value stops an old program too.
-func addedKey(inForce, next []byte, clusterVersion uint64) (added policyKey) {
+// P is the type of the documents.
+func addedKey[P any](inForce, next []byte, clusterVersion uint64) (added policyKey) {
 	if clusterVersion >= store.Version {
 		return added
 	}
-	had := keysOf(inForce)
-	for _, key := range keysOf(next) {
+	had := keysOf[P](inForce)
+	for _, key := range keysOf[P](next) {
 		if key.since > max(clusterVersion, added.since) && !slices.Contains(had, key) {
 			added = key
 		}
@@ -46,9 +47,9 @@ func addedKey(inForce, next []byte, clusterVersion uint64) (added policyKey) {
 	return added
 }
 
-func keysOf(doc []byte) []policyKey {
+func keysOf[P any](doc []byte) []policyKey {
 	root := policytext.Root(policytext.Text(doc))
-	return appendKeys(nil, root, reflect.TypeFor[configs.Policy](), "")
+	return appendKeys(nil, root, reflect.TypeFor[P](), "")
 }
 
 // appendKeys appends the further keys below n, which holds a value of the type t. Their names get the prefix.
@@ -90,7 +91,7 @@ func (k policyKey) check(member string, a checkAnswer) error {
 
 // checkKeys returns errNewKey or errHeld if a member forbids a key that doc adds.
 func (f *Follower) checkKeys(ctx context.Context, inForce, doc []byte) error {
-	added := addedKey(inForce, doc, f.Store.ClusterVersion())
+	added := addedKey[configs.Policy](inForce, doc, f.Store.ClusterVersion())
 	if added.since == 0 {
 		return nil
 	}

@@ -9,10 +9,8 @@ import (
 	"github.com/spf13/cobra"
 	"golang.org/x/term"
 
-	"smppbridge/cmd/internal/runas"
 	"smppbridge/cmd/internal/terminal"
 	"smppbridge/cmd/internal/wording"
-	"smppbridge/configs/shell"
 )
 
 // StyleFlags holds the flags --text and --json, which select the output format.
@@ -116,14 +114,6 @@ func FirstThreeIn(words *wording.Language, items []string) string {
 		return words.Text("edit.more", strings.Join(items[:3], separator), fmt.Sprint(len(items)-3))
 	}
 	return strings.Join(items, separator)
-}
-
-// NodeCommand returns the command line of smppctl for the node with this configuration file.
-func NodeCommand(words, config string) string {
-	if runas.IsServiceConfig(config) {
-		return "sudo smppctl " + words
-	}
-	return "smppctl " + words + " --config " + shell.Quote(config)
 }
 
 // CloudAccountHeading returns the heading of a column of cloud accounts.

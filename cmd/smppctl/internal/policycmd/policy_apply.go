@@ -139,7 +139,7 @@ func (f *applyFlags) change(cmd *cobra.Command) (version uint64, err error) {
 	}
 	fmt.Fprint(out, plan.Diff)
 	printWarnings(cmd, words.WarningsBesideTodos(plan))
-	printTodos(cmd, plan)
+	printTodos(cmd, f.node, plan)
 	if f.dryRun {
 		if cli.IsTerminal(out) {
 			fmt.Fprintln(out, words.Sprintf("dry run: nothing was applied"))

@@ -36,6 +36,7 @@ func TestNodeThatHasLostItsDataWaits(t *testing.T) {
 					o.DataDir = filepath.Join(dir, "data")
 					o.MessageLog.File = filepath.Join(dir, "messages.log")
 					o.HTTP.Listen = FreeAddr(t)
+					o.NoLogin = false
 				})
 				s.Stop()
 				if tt.file != node.MarkerName {
@@ -54,6 +55,13 @@ func TestNodeThatHasLostItsDataWaits(t *testing.T) {
 				stop := service.Background(func(ctx context.Context) { _, _ = node.Start(ctx, s.Opts) })
 				s.Eventually("the node waits", func() bool { return strings.Contains(s.Logs.String(), "has run before") })
 				code, reason := s.Ask(http.MethodGet, "/readyz", "")
+				guest := UserAt(t, s.Opts.HTTP.Listen)
+				for _, path := range []string{"/", "/login", "/v1/status"} {
+					WantTexts(t, guest.Expect(http.StatusServiceUnavailable, "GET "+path).Body, "restore a backup")
+				}
+				problems := RootOf(s).Expect(http.StatusOK, "GET /v1/problems").Body
+				WantTexts(t, problems, "restore a backup", "恢复")
+				Want(t, "number of problems", strings.Count(problems, `"severity"`), 1)
 				stop.Wait()
 				Want(t, "status of /readyz", code, http.StatusServiceUnavailable)
 				WantTexts(t, reason, "restore a backup", "join it", "move "+filepath.Join(dir, tt.named)+" away")
