@@ -165,7 +165,7 @@ func TestAFailedStartIsRolledBack(t *testing.T) {
 
 	// The old files fail too.
 	s.with(func() { s.beforeRestart = func(int) { s.write("access_key", "") } })
-	s.want("", "config open cmpp --yes "+daemontest.FreeAddr(t), outcome{fails: true, changes: "access_key", restarts: 2, says: []string{"may not be sending"}})
+	s.want("", "config open cmpp --yes "+daemontest.FreeAddr(t), outcome{fails: true, changes: "access_key", restarts: 2, says: []string{"may not be sending. Run now: smppctl doctor --config"}})
 }
 
 func TestTheRollbackOutlastsSignalsAndALostTerminal(t *testing.T) {

@@ -191,6 +191,7 @@ func TestFirstLogin(t *testing.T) {
 		t.Fatalf("init: output = %q, error = %v", out, err)
 	}
 	start, addUser, listener, socket := said[1], said[2], said[3], said[4]
+	config := dir + "/smppbridged.yaml"
 	n := &devNode{t: t, command: func(args string) *exec.Cmd {
 		cmd := exec.CommandContext(t.Context(), "smppctl", strings.Fields(args)...)
 		cmd.Env = append(os.Environ(), "SMPPCTL_HTTP="+socket, "XDG_CONFIG_HOME="+dir)
@@ -229,10 +230,26 @@ func TestFirstLogin(t *testing.T) {
 			t.Fatalf("account add names no command for this node:\n%s", added)
 		}
 		n.run(open[1] + " --dry-run")
+		wantParts(t, fmt.Sprint(runCommand(t, "", "notify", "test", "--http", socket)), ": smppctl notify set --config "+config)
 	})
 	n.check(os.RemoveAll(dir + "/data"))
 	whileRunning("", "has run before", func() {
 		wantParts(t, fmt.Sprint(runCommand(t, "", "status", "--ready", "--http", socket)), dir+"/has-data")
+		wantParts(t, fmt.Sprint(runCommand(t, "admin\nany-password\n", "login", "--http", listener)), "restore a backup")
+
+		findings, _ := runCommand(t, "", "doctor", "--offline", "--timeout", "1m", config)
+		wantParts(t, findings, "restore a backup")
+		if strings.Contains(findings, "sudo") || strings.Contains(findings, "journalctl") {
+			t.Errorf("doctor advises commands for the service:\n%s", findings)
+		}
+
+		// A deployment script that is run again meets nodes that still wait for their cluster.
+		key, err := os.ReadFile(dir + "/access_key")
+		n.check(err)
+		checked, err := runCommand(t, string(key), "accesskey", "replace", "-", "--yes", "--config", config)
+		if err != nil {
+			t.Errorf("accesskey replace on a waiting node: error = %v, output:\n%s", err, checked)
+		}
 	})
 }
 

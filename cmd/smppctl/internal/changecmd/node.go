@@ -52,7 +52,7 @@ func (s *session) findNode() error {
 	case isStopped && !(s.change.Service && setup.ServiceRuns(ctx)):
 		return nil
 	case err != nil: // If data_dir was edited, a restart would begin without the data.
-		return s.fail("no_answer", n.admin.Addr, err)
+		return s.fail("no_answer", n.admin.Addr, err, s.doctorCommand())
 	}
 	n.isService = n.process.PID != 0 && n.process.PID == unit.MainPID()
 	n.wasReady = n.ready(ctx) == nil

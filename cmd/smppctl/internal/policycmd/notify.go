@@ -1,7 +1,9 @@
 package policycmd
 
 import (
+	"errors"
 	"fmt"
+	"net/http"
 
 	"github.com/spf13/cobra"
 
@@ -20,10 +22,15 @@ Any node can become the leader and report problems, so test each node of a clust
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			f.Node.Language = cli.TerminalLanguage(cmd).Code
-			if _, err := adminapi.TestNotification.Call(cmd.Context(), f.Node, adminapi.Empty{}, nil); err != nil {
+			_, err := adminapi.TestNotification.Call(cmd.Context(), f.Node, adminapi.Empty{}, nil)
+			if adminapi.HasStatus(err, http.StatusConflict) { // The advice names the command that connects a robot.
+				advice := f.Explain(cmd, err, true).Error()
+				return errors.New(cli.SetupOf(cmd.Context(), f.Node).AdaptCommands(advice))
+			}
+			if err != nil {
 				return f.Explain(cmd, err, true)
 			}
-			_, err := fmt.Fprintln(cmd.OutOrStdout(), cli.Translate(cmd, "notify.tested"))
+			_, err = fmt.Fprintln(cmd.OutOrStdout(), cli.Translate(cmd, "notify.tested"))
 			return err
 		},
 	}
