@@ -19,6 +19,9 @@ import (
 const (
 	// minStall is the duration above which a commit counts as stalled.
 	minStall = 500 * time.Millisecond
+	// minElectionStall replaces minStall if the leader has changed during the commit, because a dead
+	// leader is replaced sooner than that. A handover takes even less, and needs no credit.
+	minElectionStall = 100 * time.Millisecond
 	// stallGrace is how long the second bucket is used. It covers the submits that were still in
 	// the clients' windows and sockets.
 	stallGrace = time.Second
@@ -32,10 +35,11 @@ type stallCredit struct {
 }
 
 // record notes a commit that began at the given time, and has just ended.
-func (s *stallCredit) record(began time.Time) {
+func (s *stallCredit) record(began time.Time, hasNewLeader bool) {
 	now := time.Now()
 	length := min(now.Sub(began), state.AcceptTimeout) // Submits wait no longer than that.
-	if length <= minStall {
+	isStall := length > minStall || hasNewLeader && length > minElectionStall
+	if !isStall {
 		return
 	}
 	s.mu.Lock()

@@ -85,6 +85,19 @@ func TestStallThrottlesNoClientThatKeepsItsRate(t *testing.T) {
 	}
 }
 
+// A dead leader is replaced in less time than a slow commit needs to count as a stall.
+func TestShortElectionThrottlesNoClientThatKeepsItsRate(t *testing.T) {
+	inFleet(t, 3, func(t *testing.T, f *fleet) {
+		f.putPolicy(strings.Replace(promisePolicy, "system_id: any,", "system_id: any, session: {window: 1000}, rate: 50, burst: 5,", 1))
+		pass(time.Second)
+		s := &stallScene{rig: f.at(2).rig, client: f.at(2).bind("any", smpp.Transmitter)}
+		time.AfterFunc(510*time.Millisecond, func() { f.lead(nil) })
+		time.AfterFunc(810*time.Millisecond, func() { f.lead(f.at(3)) })
+		s.submitFor(3*time.Second, 25*time.Millisecond, 1)
+		wantValue(t, "accepted", s.accepted, s.sent)
+	})
+}
+
 // The client's window was full, so its backlog arrives only after the stall.
 func TestStallCreditEnds(t *testing.T) {
 	for after, want := range map[time.Duration]int{900 * time.Millisecond: 1 + 10 + 30, 1100 * time.Millisecond: 1 + 10} {

@@ -39,7 +39,7 @@ func overRate(messages []*message, round int) int {
 
 // These times are those of bridge/accept/stall.go.
 const (
-	minStall   = 500 * time.Millisecond
+	minStall   = 100 * time.Millisecond // with a change of leader
 	maxStall   = 8 * time.Second
 	stallGrace = time.Second
 )

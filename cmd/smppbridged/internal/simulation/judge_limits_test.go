@@ -51,7 +51,7 @@ func (a *accountKeys) tokens(period time.Duration) int {
 
 // These times are those of bridge/accept/stall.go.
 const (
-	minStall   = 500 * ms
+	minStall   = 100 * ms // with a change of leader
 	maxStall   = 8 * sec
 	stallGrace = sec
 )
