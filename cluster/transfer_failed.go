@@ -54,16 +54,13 @@ func (f *failedTransfers) check(id raft.ServerID, applied uint64) error {
 
 var errNoElection = errors.New("the node does not start an election")
 
-// timeoutNowTries is one more than the connections that the transport keeps for a node. After that
-// node's restart, each of them fails once. If only an answer was lost, the repeat costs one more election.
-const timeoutNowTries = 4
-
 // TimeoutNow implements raft.Transport. A node whose disk hangs does not answer this request, and
 // raft 1.7.3 takes no writes until the call returns, even after the transfer has timed out.
+// If only an answer was lost, the repeat costs one more election.
 func (t raftTransport) TimeoutNow(id raft.ServerID, target raft.ServerAddress, args *raft.TimeoutNowRequest, resp *raft.TimeoutNowResponse) error {
 	limit := time.After(t.electionTimeout())
 	var err error
-	for range timeoutNowTries {
+	for range poolTries {
 		var answer raft.TimeoutNowResponse
 		done := make(chan error, 1)
 		go func() { done <- t.NetworkTransport.TimeoutNow(id, target, args, &answer) }() // ends with the transport's timeout
@@ -82,5 +79,9 @@ func (t raftTransport) TimeoutNow(id raft.ServerID, target raft.ServerAddress, a
 
 // electionTimeout returns Raft's current election timeout, which is also that of a transfer.
 func (n *Node) electionTimeout() time.Duration {
-	return n.running.Load().ReloadableConfig().ElectionTimeout
+	r := n.running.Load()
+	if r == nil { // Raft's goroutines start first.
+		return n.cfg.ElectionTimeout
+	}
+	return r.ReloadableConfig().ElectionTimeout
 }

@@ -49,31 +49,42 @@ func TestTimeoutNowDoesNotWaitForTheTransport(t *testing.T) {
 	}
 }
 
-func TestTimeoutNowReachesARestartedNode(t *testing.T) {
-	faketime.Test(t, func(t *testing.T) {
-		s, other := pair(t)
-		addr := other.node.Addr()
-		if err := s.node.Join(t.Context(), "n2", addr); err != nil {
-			t.Fatal(err)
-		}
-		eventually(t, "n2 to vote", func() bool { return other.node.Figures().Voters == 2 })
-		tr := raftTransport{NetworkTransport: s.node.trans, electionTimeout: s.node.electionTimeout}
-		header, target := raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax}, raft.ServerAddress(addr)
-		var fillPool sync.WaitGroup
-		for range 8 {
-			fillPool.Go(func() {
-				_ = tr.RequestPreVote("n2", target, &raft.RequestPreVoteRequest{RPCHeader: header}, &raft.RequestPreVoteResponse{})
-			})
-		}
-		fillPool.Wait()
-		other.stop()
-		time.Sleep(3 * time.Millisecond) // A restart outlasts the last answers, whose connections return to the pool.
-		other.tune = func(c *Config) { c.NodeID, c.Bootstrap, c.Addr = "n2", false, addr }
-		if err := other.try(); err != nil {
-			t.Fatal(err)
-		}
-		if err := tr.TimeoutNow("n2", target, &raft.TimeoutNowRequest{RPCHeader: header}, &raft.TimeoutNowResponse{}); err != nil {
-			t.Errorf("TimeoutNow = %v, want nil", err)
-		}
-	})
+func TestElectionRequestsReachARestartedNode(t *testing.T) {
+	header := raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax}
+	preVote := func(tr raftTransport, target raft.ServerAddress) error {
+		return tr.RequestPreVote("n2", target, &raft.RequestPreVoteRequest{RPCHeader: header}, &raft.RequestPreVoteResponse{})
+	}
+	for name, ask := range map[string]func(raftTransport, raft.ServerAddress) error{
+		"RequestPreVote": preVote,
+		"RequestVote": func(tr raftTransport, target raft.ServerAddress) error {
+			return tr.RequestVote("n2", target, &raft.RequestVoteRequest{RPCHeader: header}, &raft.RequestVoteResponse{})
+		},
+		"TimeoutNow": func(tr raftTransport, target raft.ServerAddress) error {
+			return tr.TimeoutNow("n2", target, &raft.TimeoutNowRequest{RPCHeader: header}, &raft.TimeoutNowResponse{})
+		},
+	} {
+		faketime.Run(t, name, func(t *testing.T) {
+			s, other := pair(t)
+			addr := other.node.Addr()
+			if err := s.node.Join(t.Context(), "n2", addr); err != nil {
+				t.Fatal(err)
+			}
+			eventually(t, "n2 to vote", func() bool { return other.node.Figures().Voters == 2 })
+			tr := raftTransport{NetworkTransport: s.node.trans, electionTimeout: s.node.electionTimeout}
+			var fillPool sync.WaitGroup
+			for range 8 {
+				fillPool.Go(func() { _ = preVote(tr, raft.ServerAddress(addr)) })
+			}
+			fillPool.Wait()
+			other.stop()
+			time.Sleep(3 * time.Millisecond) // A restart outlasts the last answers, whose connections return to the pool.
+			other.tune = func(c *Config) { c.NodeID, c.Bootstrap, c.Addr = "n2", false, addr }
+			if err := other.try(); err != nil {
+				t.Fatal(err)
+			}
+			if err := ask(tr, raft.ServerAddress(addr)); err != nil {
+				t.Errorf("error = %v, want nil", err)
+			}
+		})
+	}
 }
