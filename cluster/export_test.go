@@ -21,6 +21,15 @@ func (n *Node) StartElection() error {
 	return n.trans.TimeoutNow(id, addr, req, &raft.TimeoutNowResponse{})
 }
 
+// SubjectLeaderGone is the request that older members do not know.
+const SubjectLeaderGone = subjectLeaderGone
+
+// StopRaft ends the node's part in Raft without a handover, and leaves its port open.
+func (n *Node) StopRaft() {
+	n.stopRaft()
+	n.lead.set(false)
+}
+
 // WhileReceiving makes the node call f after receiving each piece of a snapshot.
 func (c *Config) WhileReceiving(f func()) {
 	c.step = func(place string) {
