@@ -191,13 +191,13 @@ absence() {
 	end_load away
 }
 
-# failovers measures how long the followers accept nothing after the leader exits. Their ESMEs must see no
-# error.
+# failovers measures how long the followers accept nothing after the leader exits or freezes. Their ESMEs must
+# see no error.
 failovers() {
-	local signal name failed n
+	local -A signals=([killed]=KILL [frozen]=STOP [stopped]=TERM)
+	local name failed n
 	start_cluster
-	for signal in KILL TERM; do
-		name=$([ $signal = KILL ] && echo killed || echo stopped)
+	for name in killed frozen stopped; do
 		echo "failover: $kills leaders $name, at 200/s" >&2
 		for _ in $(seq "$kills"); do
 			await 30 leader
@@ -205,8 +205,9 @@ failovers() {
 			begin_load --binds 4 --rate 200 --duration 8s
 			sleep 2
 			failed=$leader
-			end_member "$failed" "$signal"
+			kill "-${signals[$name]}" "${pids[$failed]}"
 			end_load "$name"
+			end_member "$failed" KILL
 			grep -q "\"ok\": $(sed -n 's/^ *"submitted": \([0-9]*\),*$/\1/p' "$work/run.json"),\$" "$work/run.json" ||
 				fail "$name: an ESME of another node saw an error"
 			start_member "$failed"
