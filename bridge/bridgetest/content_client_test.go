@@ -79,6 +79,9 @@ func (s *contentStage) newRequest(step sceneStep) *contentRequest {
 	if r.ownSign {
 		r.text = "【药房】" + r.text
 	}
+	if step.has("ascii") {
+		r.makeASCII(s.serial)
+	}
 	if step.has("later") || step.has("replaced") {
 		r.sendAt = s.node.Now().Add(3 * time.Minute)
 	}
@@ -117,7 +120,7 @@ func (s *contentStage) send(step sceneStep) {
 		s.sendAsReplacement(r)
 	default:
 		r.sentence = r.text
-		s.submit(r, r.text, func(*smpp.SubmitSM) {})
+		s.submit(r, r.text, r.coding(r.text))
 	}
 }
 
@@ -156,7 +159,7 @@ func (s *contentStage) sendInParts(r *contentRequest) {
 	s.reference++
 	part := func(text []rune, number uint8) func() {
 		header := udh8(s.reference, 2, number)
-		return func() { s.client.answer(string(text), header, r.address) }
+		return func() { s.client.answer(string(text), r.coding(string(text)), header, r.address) }
 	}
 	first, last := part(characters[:half], 1), part(characters[half:], 2)
 	if r.has("reversed") {

@@ -38,7 +38,7 @@ func TestLawsOfContent(t *testing.T) {
 	// A judge that sees no SMS finds no fault.
 	t.Logf("SMS by path: %v", sent)
 	const enoughScenes = 100
-	for _, path := range slices.Concat(contentKinds, contentRoutes, []string{"list", "abroad", "long", "values"}) {
+	for _, path := range slices.Concat(contentKinds, contentRoutes, []string{"list", "abroad", "long", "values", "ascii"}) {
 		if sent[path] == 0 && test.count() >= enoughScenes {
 			t.Errorf("no SMS took the path %q", path)
 		}
@@ -67,7 +67,7 @@ var (
 		"- end-waiting",
 	}
 	contentPatterns = []stepPattern{
-		contentSendPattern, contentSendPattern, contentSendPattern,
+		contentSendPattern, contentSendPattern, contentSendPattern, contentASCIIPattern,
 		contentEditPattern, contentEditPattern,
 		{"pause failover resend wait"},
 	}

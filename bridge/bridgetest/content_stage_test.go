@@ -250,7 +250,7 @@ func (s *contentStage) templateOf(c *provider.Call) string {
 // policy in force, and sign a text that has no signature.
 func (s *contentStage) render(c *provider.Call, to *provider.Recipient) (text string, isComplete bool) {
 	if to.Original != nil {
-		return smpptext.Sign(to.Original.Text, to.SignName), true
+		return smpptext.Sign(s.forwardedText(to), to.SignName), true
 	}
 	sign, kind := "【"+to.SignName+"】", kindOf(c)
 	var params map[string]string

@@ -86,3 +86,53 @@ func TestReportCountsDoubtfulTexts(t *testing.T) {
 			"1 message; the texts look like advertisements.")
 	})
 }
+
+const optOutCatchAllPolicy = `
+signatures: [测试]
+templates:
+  - {code: SMS_1, class: promotion, text: "您有一张${amount}元优惠券，快来使用吧！拒收请回复R"}
+  - {code: SMS_2, class: notice, text: "${content}", phone_limit: false, vars: {content: {kind: free}}}
+  - {code: SMS_3, class: notice, text: "您预订的图书已到柜台，请及时领取。"}
+routes:
+  - {name: main, kind: dysmsapi, endpoint: "127.0.0.1:1"}
+accounts:
+  - {system_id: plain, password_hash: "HASH", sign_name: 测试}
+  - {system_id: lax, password_hash: "HASH", sign_name: 测试, fallback_template: SMS_2, fallback_any_text: true}
+  - {system_id: guarded, password_hash: "HASH", sign_name: 测试, fallback_template: SMS_2}
+`
+
+func TestEveryCatchAllHeedsOptOuts(t *testing.T) {
+	const out, other = "13900001240", "13900001241"
+	adverts := []string{"全场五折。退订回T", "满1000减200，详询95588。回N退订", "您有两张50元优惠券，快来使用吧。退订回T"}
+	others := []string{"您有一张50元优惠券，已退回账户", "您的机票退订成功。", "482913是您的凭证。退订回T", "包裹已到，拒收请回复1", "您预订的图书已到二楼柜台，请及时领取。退订回T"}
+	inRig(t, func(t *testing.T, r *rig) {
+		r.putPolicy(optOutCatchAllPolicy)
+		r.optOut(policy.AllAccounts, out)
+		pass(time.Second)
+		var sent, stopped []store.Number
+		for _, account := range []string{"plain", "lax"} {
+			e := r.bind(account, smpp.Transmitter)
+			for _, text := range adverts {
+				e.refused(text, out)
+				sent = append(sent, e.accepted(text, toPhone(other)))
+			}
+			for _, text := range others {
+				sent = append(sent, e.accepted(text, toPhone(out)))
+			}
+			stopped = append(stopped, e.accepted("全场五折。", toPhone(out), udh8(1, 2, 1)))
+			e.accepted("退订回T", toPhone(out), udh8(1, 2, 2))
+		}
+		sent = append(sent, r.bind("guarded", smpp.Transmitter).accepted("您的取药码是4829 BK退订", toPhone(out)))
+		pass(30 * time.Second)
+		for i, n := range sent {
+			if st := r.status(n); st.State != store.StateSent {
+				t.Errorf("allowed message %d: state %v, err %q; want sent", i, st.State, st.Err)
+			}
+		}
+		for i, n := range stopped {
+			if st := r.status(n); st.Err != "107" {
+				t.Errorf("stopped message %d: state %v, err %q; want err 107", i, st.State, st.Err)
+			}
+		}
+	})
+}

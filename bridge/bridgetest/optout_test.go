@@ -299,3 +299,63 @@ func TestPartIsNoOptOut(t *testing.T) {
 		e.accepted(advert, toPhone(upPhone))
 	})
 }
+
+const keywordPolicy = `
+signatures: [测试, 商店]
+templates:
+  - {code: SMS_1, class: promotion, text: "图书五折。回N退订", phone_limit: false}
+  - {code: SMS_2, class: promotion, text: "水果特价。拒收请回复R", phone_limit: false}
+  - {code: SMS_3, class: notice, text: "明日复诊，确认回Y，取消回N", phone_limit: false}
+  - {code: SMS_4, class: notice, text: "${n}号请于明日回访", phone_limit: false}
+routes:
+  - {name: main, kind: dysmsapi, endpoint: "127.0.0.1:1"}
+accounts:
+  - {system_id: shop, password_hash: "HASH", sign_name: 测试}
+  - {system_id: clinic, password_hash: "HASH", sign_name: 测试, signatures: [测试], incoming: {dest_codes: ["10690001"]}}
+`
+
+func TestAdvertisedKeywordOptsOut(t *testing.T) {
+	const books, fruit, question, reminder = "图书五折。回N退订", "水果特价。拒收请回复R", "明日复诊，确认回Y，取消回N", "7号请于明日回访"
+	for name, tt := range map[string]struct {
+		sent          []string
+		reply         string
+		dest, sign    string
+		edit, optsOut bool
+	}{
+		"the keyword":           {sent: []string{books}, reply: "n", optsOut: true},
+		"in a phrase":           {sent: []string{books}, reply: "回N退订", optsOut: true},
+		"to a signature":        {sent: []string{books}, reply: "N", sign: "商店", optsOut: true},
+		"after other messages":  {sent: []string{question, books, fruit, reminder}, reply: "N", optsOut: true},
+		"after an edit":         {sent: []string{books}, reply: "N", edit: true, optsOut: true},
+		"another word":          {sent: []string{books}, reply: "No"},
+		"another advertisement": {sent: []string{fruit}, reply: "N"},
+		"a later question":      {sent: []string{books, question}, reply: "N"},
+		"to another sender":     {sent: []string{reminder, "【商店】" + books}, reply: "N", dest: "10690001"},
+	} {
+		inRig(t, func(t *testing.T, r *rig) {
+			r.putPolicy(keywordPolicy)
+			pass(time.Second)
+			shop, clinic := r.bind("shop", smpp.Transmitter), r.bind("clinic", smpp.Transmitter)
+			for _, text := range tt.sent {
+				switch {
+				case text == question, text == reminder:
+					clinic.accepted(text, toPhone(upPhone))
+				case tt.sign != "":
+					shop.accepted("【"+tt.sign+"】"+text, toPhone(upPhone))
+				default:
+					shop.accepted(text, toPhone(upPhone))
+				}
+				pass(time.Second)
+			}
+			if tt.edit {
+				r.putPolicy(replaceOne(t, keywordPolicy, "回N退订", "回T退订"))
+				pass(time.Second)
+			}
+			r.comes(up(tt.reply, func(m *provider.IncomingMessage) { m.DestCode, m.SignName = tt.dest, tt.sign }))
+			pass(time.Second)
+			if optsOut := shop.answer(fruit, toPhone(upPhone)) == smpp.StatusInvDstAdr; optsOut != tt.optsOut {
+				t.Errorf("%s: opted out = %t, want %t", name, optsOut, tt.optsOut)
+			}
+		})
+	}
+}

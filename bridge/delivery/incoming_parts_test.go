@@ -106,3 +106,20 @@ func TestRemainingPartsGoToTheSameBind(t *testing.T) {
 		}
 	}
 }
+
+func TestMainlandReplyMeansTheSameInASCII(t *testing.T) {
+	for _, tt := range []struct {
+		text, phone string
+		escape      bool
+		coding      byte
+	}{
+		{"li@lab", "13800138000", false, 8}, {"a_b", "8613800138000", false, 8}, {"ok", "13800138000", false, 0},
+		{"li@lab", "13800138000", true, 0}, {"ana@lab", "34612345678", false, 0},
+	} {
+		form := incomingForm{alphabet: smpp.AlphabetGSM7, escape: tt.escape}
+		m, _ := form.deliverSM(&store.Receipt{Text: tt.text, Source: store.Address{Addr: tt.phone}}, 0)
+		if m.DataCoding != tt.coding {
+			t.Errorf("%+v: data_coding = %d", tt, m.DataCoding)
+		}
+	}
+}

@@ -10,12 +10,12 @@ import (
 	"smppbridge/store"
 )
 
-// DecodeJoined converts the stored text of a long message, or of a part, to UTF-8. Each run of parts
+// decodeJoined converts the stored text of a long message, or of a part, to UTF-8. Each run of parts
 // is read by its own data_coding. The alphabet is the account's for data_coding 0.
 //
 // Some clients label only the first part. So a run's octets can overrule its label, and if a run
 // cannot be read, all parts are read by the first one's data_coding.
-func DecodeJoined(dataCoding byte, alphabet smpp.Alphabet, octets string) (string, error) {
+func decodeJoined(dataCoding byte, alphabet smpp.Alphabet, octets string) (string, error) {
 	runs := withoutFalseLabels(store.CodedTexts(dataCoding, octets), alphabet)
 	var text, all strings.Builder
 	var failed error
@@ -56,7 +56,7 @@ func continuesCoding(run store.CodedText, before byte, alphabet smpp.Alphabet) b
 	if err != nil {
 		return false
 	}
-	labelled, _ := decodeRun(run, alphabet) // DecodeJoined handles an error.
+	labelled, _ := decodeRun(run, alphabet) // decodeJoined handles an error.
 	hasHighOctet := strings.ContainsFunc(run.Octets, func(r rune) bool { return r >= utf8.RuneSelf })
 	switch {
 	case run.DataCoding == before:

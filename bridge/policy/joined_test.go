@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"smppbridge/smpp"
+	"smppbridge/store"
 )
 
 func TestDecodeJoined(t *testing.T) {
@@ -63,8 +64,21 @@ func TestDecodeJoined(t *testing.T) {
 		{"a character that spans two alphabets", smpp.AlphabetLatin1, run(15, "\xd2") + run(0, "\xbb"), "一"},
 		{"a character that spans two codings", smpp.AlphabetGBK, run(15, "\xd2") + run(0, "\xbb"), "一"},
 	} {
-		if got, err := DecodeJoined(0xA0, tt.alphabet, tt.octets); err != nil || got != tt.want {
-			t.Errorf("%s: DecodeJoined = %q, %v; want %q", tt.name, got, err, tt.want)
+		if got, err := decodeJoined(0xA0, tt.alphabet, tt.octets); err != nil || got != tt.want {
+			t.Errorf("%s: decodeJoined = %q, %v; want %q", tt.name, got, err, tt.want)
+		}
+	}
+}
+
+func BenchmarkMatchJoined(b *testing.B) {
+	a := compiled(b).Accounts["otp"]
+	joined := store.Message{Dest: store.Address{Addr: "13800138000"}, Phone: "13800138000", Parts: []store.Number{1, 2},
+		DataCoding: smpp.DataCodingUCS2, Text: submitSM("您的验证码是4711。").ShortMessage}
+	b.ReportAllocs()
+	for b.Loop() {
+		m := joined
+		if _, err := a.MatchJoined(&m); err != nil {
+			b.Fatal(err)
 		}
 	}
 }

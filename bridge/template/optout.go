@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"unicode/utf8"
+
+	"smppbridge/configs/textfile"
 )
 
 // FindOptOut returns the position of the last opt-out notice in a text. Such a notice tells the
@@ -24,6 +26,24 @@ func FindOptOut(text string) (from, to int, found bool) {
 	}
 	return 0, 0, false
 }
+
+// OptOutKeyword returns the reply that a text's opt-out notice asks for, such as N in 回N退订, or "".
+func OptOutKeyword(text string) string {
+	from, to, found := FindOptOut(text)
+	if !found {
+		return ""
+	}
+	notice := strings.Map(textfile.HalfWidth, text[from:to])
+	if m := afterEnglishVerb.FindStringSubmatch(notice); m != nil {
+		return m[1]
+	}
+	return firstKeyword.FindString(notice)
+}
+
+var (
+	afterEnglishVerb = regexp.MustCompile(`(?i)\b(?:reply|te?xt|send|sms)(?: with)?\W*(\w+)`)
+	firstKeyword     = regexp.MustCompile(`[[:alnum:]]+`)
+)
 
 // An opt-out notice consists of a verb, and of a reply word before or after the verb. All the
 // Chinese expressions below apply to a normalized text.

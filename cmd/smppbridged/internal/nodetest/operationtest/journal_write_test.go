@@ -65,3 +65,19 @@ func TestJournalSettings(t *testing.T) {
 		Want(t, "gaps in the journal", len(s.Journal.Missing(time.Time{}, time.Time{})), 1)
 	})
 }
+
+func TestJournalShowsASCIIAsWritten(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		s := StartSystem(t, func(o *node.Options) { o.Journal.Texts = true })
+		c := s.Bind("test", smpp.Transceiver)
+		var id string
+		for i, octets := range []string{"his_db [DO", "WN]"} {
+			id = c.MustSubmit(Phone, "", func(m *smpp.SubmitSM) {
+				m.DataCoding, m.ESMClass = smpp.DataCodingDefault, smpp.ESMClassUDHI
+				m.ShortMessage = string(smpp.Concat{Ref: 7, Total: 2, Seq: byte(i + 1)}.AppendUDH(nil)) + octets
+			})
+		}
+		c.Receipt(id)
+		Want(t, "text", s.JournalColumn("text"), "his_db [DOWN]")
+	})
+}
