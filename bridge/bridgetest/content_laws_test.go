@@ -38,7 +38,7 @@ func TestLawsOfContent(t *testing.T) {
 	// A judge that sees no SMS finds no fault.
 	t.Logf("SMS by path: %v", sent)
 	const enoughScenes = 100
-	for _, path := range slices.Concat(contentKinds, contentRoutes, []string{"list", "abroad", "long", "values", "ascii"}) {
+	for _, path := range slices.Concat(contentKinds, contentRoutes, []string{"list", "abroad", "long", "values", "ascii", "switched", "rolled back"}) {
 		if sent[path] == 0 && test.count() >= enoughScenes {
 			t.Errorf("no SMS took the path %q", path)
 		}
@@ -69,6 +69,7 @@ var (
 	contentPatterns = []stepPattern{
 		contentSendPattern, contentSendPattern, contentSendPattern, contentASCIIPattern,
 		contentEditPattern, contentEditPattern,
+		contentSwitchPattern, contentSwitchPattern,
 		{"pause failover resend wait"},
 	}
 )
@@ -89,6 +90,7 @@ func (s *contentStage) countPaths(counts map[string]int) {
 		m := s.submits[sms.phone]
 		counts[m.kind]++
 		counts[sms.route]++
+		s.countSwitch(counts, sms)
 		for path, isTaken := range map[string]bool{"list": m.has("list"), "abroad": isAbroad(sms.phone), "long": m.isLong, "values": m.sentence == ""} {
 			if isTaken {
 				counts[path]++

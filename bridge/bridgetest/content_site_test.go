@@ -42,6 +42,7 @@ var contentRouteSettings = map[string]string{
 //	moved                       does so too, and gives the template another code
 //	remapped                    reverses the slots at Tencent Cloud
 //	successor, successor2       replace the template of "visit"
+//	switched, rolled-back       see content_switch_test.go
 //	resigned, resigned2         replace the signature
 //	no-pickup                   removes that template
 //	clouds                      keeps "visit" and "transfer" from the SMSC, which takes any text
@@ -51,6 +52,9 @@ type contentSite struct{ sceneStep }
 func (s contentSite) toggled(edit string) contentSite {
 	words := slices.Clone(s.sceneStep)
 	if at := slices.Index(words, edit); at >= 0 {
+		if edit == "switched" {
+			words = append(words, "rolled-back")
+		}
 		return contentSite{slices.Delete(words, at, at+1)}
 	}
 	return contentSite{append(words, edit)}
@@ -156,12 +160,12 @@ func (s contentSite) signature() string { return lastName(s.signatures()) }
 // codes returns the codes of a kind's template, from the first to the current one.
 func (s contentSite) codes(kind string) []string {
 	if kind == "visit" {
-		return []string{"SMS_0", "SMS_10", "SMS_20"}[:s.replacements("successor")+1]
+		return s.withSwitch(kind, []string{"SMS_0", "SMS_10", "SMS_20"}[:s.replacements("successor")+1]...)
 	}
 	if kind == "transfer" && s.has("moved") {
-		return []string{"SMS_16"}
+		return s.withSwitch(kind, "SMS_16")
 	}
-	return []string{fmt.Sprint("SMS_", slices.Index(contentKinds, kind))}
+	return s.withSwitch(kind, fmt.Sprint("SMS_", slices.Index(contentKinds, kind)))
 }
 
 func (s contentSite) code(kind string) string { return lastName(s.codes(kind)) }
@@ -181,7 +185,7 @@ func (s contentSite) policy() string {
 	var doc strings.Builder
 	fmt.Fprintf(&doc, "signatures: [%s, 药房]\n", s.signature())
 	fmt.Fprintf(&doc, "former_signatures: [%s]\n", formerEntries("name", s.signatures()))
-	fmt.Fprintf(&doc, "former_templates: [%s]\n", formerEntries("code", s.codes("visit")))
+	fmt.Fprintf(&doc, "former_templates: [%s]\n", s.formerTemplates())
 	doc.WriteString("templates:\n")
 	for _, kind := range contentKinds {
 		if !s.has("no-" + kind) {
@@ -208,9 +212,9 @@ func (s contentSite) templateEntry(kind string) string {
 	if kind == "code" {
 		class = "otp"
 	}
-	text, approved := s.clientText(kind, asVariable), labelledText(s.slots(kind), asVariable)
+	text, approved := s.clientText(kind, asVariable), labelledText(s.approvedSlots(kind), asVariable)
 	var order []string
-	if s.has("remapped") { // Otherwise the default order is right.
+	if s.has("remapped") || s.isSwitched(kind) { // Otherwise the default order is right.
 		for _, slot := range s.tencentSlots(kind) {
 			order = append(order, slot.name)
 		}
@@ -219,8 +223,8 @@ func (s contentSite) templateEntry(kind string) string {
 	numbered := labelledText(s.tencentSlots(kind), func(slot) string { number++; return fmt.Sprintf("{%d}", number) })
 	id := 100 + slices.Index(contentKinds, kind)
 	return fmt.Sprintf(`  - {code: %s, class: %s, text: %q, approved_text: %q, vars: {%s}, numbers: any, phone_limit: false,
-     tencent: {id: %d, text: %q, vars: [%s]}, aliyun_intl: {id: SMS_%d}}
-`, s.code(kind), class, text, approved, contentVars[kind], id, numbered, strings.Join(order, ", "), id)
+     tencent: {id: %d, text: %q, vars: [%s]}, aliyun_intl: {id: SMS_%d}, approved_names: %s}
+`, s.code(kind), class, text, approved, contentVars[kind], id, numbered, strings.Join(order, ", "), id, s.approvedNames(kind))
 }
 
 func (s contentSite) accountEntry() string {

@@ -168,6 +168,7 @@ func (s *contentStage) edit(step sceneStep) {
 			s.judgeStop(s.submits[it.Message.Phone], site)
 		}
 	}
+	s.judgeSwitch(site, isRefused)
 	s.mu.Unlock()
 	// Here, end-waiting ends nothing, and so stands for the messages that the check misses.
 	if !isRefused || step.has("end-waiting") {
@@ -267,7 +268,7 @@ func (s *contentStage) render(c *provider.Call, to *provider.Recipient) (text st
 		}
 		return sign + labelledText(slots, func(place slot) string { return to.Values[slices.Index(slots, place)] }), true
 	}
-	slots := s.site.slots(kind)
+	slots := s.site.calledSlots(c)
 	if slices.ContainsFunc(slots, func(place slot) bool { return params[place.name] == "" }) {
 		return "", false
 	}

@@ -46,6 +46,8 @@ func (s *Set) Explain(text string, opts Options, n int) Explanation {
 	switch miss, _ := errors.AsType[*NoMatch](e.Err); {
 	case e.Match != nil: // The template may have taken a name in brackets as text.
 		e.SignName = e.Match.SignName
+	case miss != nil && miss.Reason == SignatureNotAllowed:
+		e.SignName = miss.Signature
 	case miss == nil || miss.Reason != UnknownSignature:
 		e.SignName, _ = s.signName(r, opts)
 	}

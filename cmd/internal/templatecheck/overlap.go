@@ -50,12 +50,78 @@ func Hidden(p *configs.Policy, code string) (list []adminapi.HiddenTemplate) {
 	return list
 }
 
+// Takeover finds a change after which an account's texts no longer reach the template code, although
+// it stays, because the account gains the template by, with the same wording. Otherwise it returns "".
+func Takeover(old, next *configs.Policy) (code, by string) {
+	before, after := byWording(old), byWording(next)
+	for _, t := range next.Templates {
+		wording := wordingOf(t.Text)
+		if len(before[wording]) == 0 || len(after[wording]) < 2 {
+			continue
+		}
+		gainers := accountsOf(next, t.Code)
+		if slices.Contains(before[wording], t.Code) {
+			gainers = without(gainers, accountsOf(old, t.Code))
+		}
+		if len(gainers) == 0 {
+			continue
+		}
+		for _, pair := range Hidden(next, t.Code) {
+			if pair.By != t.Code || !slices.Contains(before[wording], pair.Template) {
+				continue
+			}
+			isAffected := func(id string) bool { return slices.Contains(gainers, id) && slices.Contains(pair.Accounts, id) }
+			if slices.ContainsFunc(sendersOf(old, pair.Template), isAffected) {
+				return pair.Template, pair.By
+			}
+		}
+	}
+	return "", ""
+}
+
+// byWording groups the codes of a policy by the result of wordingOf.
+func byWording(p *configs.Policy) map[string][]string {
+	codes := map[string][]string{}
+	for _, t := range p.Templates {
+		wording := wordingOf(t.Text)
+		codes[wording] = append(codes[wording], t.Code)
+	}
+	return codes
+}
+
+// wordingOf returns a template's text without the names of its variables.
+func wordingOf(text string) string {
+	return variable.ReplaceAllLiteralString(strings.TrimSpace(text), "${}")
+}
+
+func accountsOf(p *configs.Policy, code string) []string {
+	t, _ := adminapi.TemplateOf(p, code)
+	return t.Accounts
+}
+
+// sendersOf returns the accounts whose texts can reach a template.
+func sendersOf(p *configs.Policy, code string) []string {
+	ids := accountsOf(p, code)
+	for _, pair := range Hidden(p, code) {
+		if pair.Template == code {
+			ids = without(ids, pair.Accounts)
+		}
+	}
+	return ids
+}
+
+// without removes the sorted accounts from ids.
+func without(ids, sorted []string) []string {
+	return slices.DeleteFunc(ids, func(id string) bool {
+		_, found := slices.BinarySearch(sorted, id)
+		return found
+	})
+}
+
 var variable = regexp.MustCompile(`\$\{[^}]*\}`)
 
 // SameWording reports whether two texts of templates differ at most in the names of their variables.
-func SameWording(a, b string) bool {
-	return slices.Equal(variable.Split(strings.TrimSpace(a), -1), variable.Split(strings.TrimSpace(b), -1))
-}
+func SameWording(a, b string) bool { return wordingOf(a) == wordingOf(b) }
 
 // withFixedTextOf returns the templates with the same fixed text as the given one. No others can
 // hide each other, so a large policy need not be compiled.

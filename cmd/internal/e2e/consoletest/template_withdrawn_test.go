@@ -72,7 +72,7 @@ func TestAlarmOfAnUnavailableTemplateLeadsToItsSuccessor(t *testing.T) {
 
 	// The page names the text, and the operator gets it approved.
 	b.follow(verdictButton, "更换模板")
-	b.see("#fault", fmt.Sprintf(wording, "${name}", "${order}"))
+	b.see("main", "已发货，请注意查收。")
 	b.inspect()
 	successor, _, err := h.cloudConsole().FileTemplate(t.Context(), "console", aliyun.TemplateApplication{
 		Class: "notice", Signature: "阿里云测试", Name: "发货通知二", Remark: "订单发货后通知买家",

@@ -49,7 +49,9 @@ func TestReplacingATemplate(t *testing.T) {
 		b.inspect()
 		b.follow(".note a", old)
 		b.inspect()
-		b.follow("main button", b.say("Remove the template", "删除模板"))
+		b.fill(`[name="value.sender"]`, "name")
+		b.follow("main button", b.say("Preview", "预览"))
+		b.follow("main button", b.say("Replace the template", "确认更换"))
 		send(2, "Tom")
 
 		// No variable takes an IP address, so the value is shortened.

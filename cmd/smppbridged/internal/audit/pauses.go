@@ -19,16 +19,21 @@ type Pause struct {
 	Reason      string // the reason that the operator gave at the start of the pause
 }
 
-// Pauses returns the past and current pauses.
-func (h *History) Pauses(s *store.Store) ([]Pause, error) {
+// Pauses returns the past and current pauses. A template can be paused under one of its codes and
+// resumed under another, so oneCode must give these codes one name.
+func (h *History) Pauses(s *store.Store, oneCode func(string) string) ([]Pause, error) {
 	entries, err := h.read(s)
-	return pausesOf(entries), err
+	return pausesOf(entries, oneCode), err
 }
 
-func pausesOf(entries []adminapi.AuditEntry) (pauses []Pause) {
+func pausesOf(entries []adminapi.AuditEntry, oneCode func(string) string) (pauses []Pause) {
 	open := map[string]int{} // index in pauses of each target's unfinished pause
 	for _, e := range withoutFailed(entries) {
 		target, _, _ := strings.Cut(e.Target, " mode=")
+		const ofTemplate = "kind=template name="
+		if code, isTemplate := strings.CutPrefix(target, ofTemplate); isTemplate {
+			target = ofTemplate + oneCode(code)
+		}
 		i, paused := open[target]
 		switch {
 		case !paused && (e.Action == "POST brakes" || e.Action == "POST pause"):

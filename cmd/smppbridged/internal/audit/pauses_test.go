@@ -37,7 +37,7 @@ func TestPauseHistoryReadsEachEntryOnce(t *testing.T) {
 		for i, request := range []string{"POST /v1/pause", "POST /v1/resume"} {
 			call(l, request, "")
 			list(t, l, "") // This waits until the entry is committed.
-			pauses, err := h.Pauses(c.Store(0))
+			pauses, err := h.Pauses(c.Store(0), func(code string) string { return code })
 			if err != nil || len(pauses) != 1 || pauses[0].Until.IsZero() != (i == 0) {
 				t.Errorf("after %s: pauses = %v, error = %v; want one pause that the resume ends", request, pauses, err)
 			}

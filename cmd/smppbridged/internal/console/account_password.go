@@ -88,7 +88,7 @@ func changePassword(r *request) error {
 		return showPassword(r, r.editFault(err))
 	}
 	v := doneView{PolicyEdit: done, Heading: r.t("password.ended", id), Links: []link{r.linkTo(accountURL(id), "done.account")}}
-	v.isFinal = req.Step != adminapi.PasswordBegin
+	v.isFinal = true
 	if req.Step != adminapi.PasswordFinish {
 		v.Heading, v.Lead = r.t("password.done", id), r.t("password.next")
 		v.Links = []link{r.linkTo(accountURL(id)+"/password", "password.who")}

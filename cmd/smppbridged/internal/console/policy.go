@@ -51,7 +51,7 @@ func policyPage(r *request) error {
 		return r.refuse(http.StatusNotFound, "policy.not_stored")
 	}
 	view := &policyView{Versions: versions, Current: versions[0], Selected: versions[i].Version, Allowed: r.canOperate()}
-	if len(versions) > 1 && !policychange.RevokesPassword(view.Current.Command) {
+	if len(versions) > 1 && !policychange.ChangesPassword(view.Current.Command) {
 		view.Undo = policyUndoPanel(r, view.Current)
 	}
 	if i+1 < len(versions) && view.Allowed {

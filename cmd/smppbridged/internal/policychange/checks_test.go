@@ -37,3 +37,28 @@ func TestReorderedVariablesNeedTencentVars(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyPunctuationOfSentencesMayDiffer(t *testing.T) {
+	for _, c := range []struct {
+		a, b string
+		want bool
+	}{
+		{"您好，请于${time}就诊。", "您好, 请于${time}就诊!", true},
+		{"您好\r\n回复Y确认 ", "您好 回复ｙ确认。", true},
+		{"验证码：${code}，5分钟内有效", "验证码${code},5分钟内有效。", true},
+		{"1.5小时", "１．５小时", true},
+		{"1.5小时", "15小时", false},
+		{"8:30", "830", false},
+		{"1-5日", "15日", false},
+		{"气温-5度", "气温5度", false},
+		{"优惠5%", "优惠5", false},
+		{"共$5", "共¥5", false},
+		{"${a}.${b}元", "${a}${b}元", false},
+		{"${a}bc", "${ab}c", false},
+		{"${Code}", "${code}", false},
+	} {
+		if got := saysTheSame(c.a, c.b); got != c.want {
+			t.Errorf("saysTheSame(%q, %q) = %t, want %t", c.a, c.b, got, c.want)
+		}
+	}
+}

@@ -90,6 +90,35 @@ func TestTencentCarriesCodesAlone(t *testing.T) {
 	}
 }
 
+// The successor has the values in another order than the counterpart, whose order the policy has left implicit.
+func TestTencentKeepsItsOrderThroughASwitch(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		const (
+			before = `text: "您尾号${card}的账户支出${amount}元。", tencent: {id: "1000002", text: "支出{1}元，账户尾号{2}。", vars: [amount, card]}`
+			after  = `text: "支出${amount}元，账户尾号${card}。", tencent: {id: "1000002"}`
+		)
+		_, addr := NewSimulator(t, func(c *aliyunsim.Config) {
+			c.Accounts[0].Templates = []aliyunsim.Template{
+				{Code: "SMS_100000002", Type: aliyunsim.TypeNotice, Content: "支出${amount}元，账户尾号${card}。"},
+				{Code: "SMS_7", Type: aliyunsim.TypeNotice, Content: "尾号${tail}的账户支出${sum}元。"},
+			}
+		})
+		s, sim := startTencentSystem(t, before, after, "accounts:", fmt.Sprintf("  - {name: alibaba, endpoint: %q, plain: true, priority: 2}\naccounts:", addr))
+		c := s.Bind("bank", smpp.Transmitter)
+		wantSMS := func(count int) {
+			t.Helper()
+			c.MustSubmit(fmt.Sprint("1390000000", count), "支出50元，账户尾号1234。")
+			s.Eventually("the SMS", func() bool { return len(sim.Ledger()) == count })
+			Want(t, "text on the phone", sim.Ledger()[count-1].Text, "【速通银行】支出50元，账户尾号1234。")
+		}
+		done := RootOf(s).Expect(200, `POST /v1/templates/SMS_100000002/remove {"use":"SMS_7","approved_text":"尾号${card}的账户支出${amount}元。"}`)
+		WantTexts(t, done.Body, "!another approved text")
+		wantSMS(1)
+		PostPolicy(s, adminapi.PolicyRequest{Version: 1}, 200)
+		wantSMS(2)
+	})
+}
+
 func TestTencentCatalogShowsAMissingTemplate(t *testing.T) {
 	InFakeTime(t, func(t *testing.T) {
 		s, _ := startTencentSystem(t, `"1000002"`, `"999"`)

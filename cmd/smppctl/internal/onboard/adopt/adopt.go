@@ -206,7 +206,21 @@ func (c *Change) extendAccounts(names []string) error {
 	for _, a := range c.old.Accounts {
 		owners = append(owners, owner{a.SystemID, a.Templates, a.Signatures})
 	}
-	return c.extend("account", owners, names)
+	return errors.Join(c.extend("account", owners, names), c.reserveSignatures(names))
+}
+
+// reserveSignatures keeps new signatures for the named accounts. Each other account without a list
+// gets the list of those that it could use so far.
+func (c *Change) reserveSignatures(names []string) (err error) {
+	if len(names) == 0 || len(c.old.Signatures) == 0 || len(missing(c.old.Signatures, c.signatures)) == 0 {
+		return nil
+	}
+	for _, a := range c.old.Accounts {
+		if len(a.Signatures) == 0 && !slices.Contains(names, a.SystemID) {
+			err = errors.Join(err, c.appendTo("accounts", a.SystemID, "signatures", missing(nil, c.old.Signatures)))
+		}
+	}
+	return err
 }
 
 func (c *Change) extendRoutes(names []string) error {

@@ -1,7 +1,6 @@
 package policychange
 
 import (
-	"net/http"
 	"slices"
 
 	"smppbridge/cmd/internal/adminapi"
@@ -11,18 +10,13 @@ import (
 	"smppbridge/store"
 )
 
-// keepPasswords edits the document of a rollback to a version, so that no account gets a password back
-// that a command has revoked since. It returns a warning for each account that it changes.
+// keepPasswords edits the draft of a rollback, so that it undoes no command of the later versions that has
+// changed a password. It returns a warning for each account that it changes.
 // A hash that another document has replaced does return, because that replacement may be the mistake.
-func (s *Service) keepPasswords(version uint64, restored *configs.Policy, doc []byte) (_ []byte, warnings []error, err error) {
-	later, err := s.versionsAfter(version)
-	if err != nil {
-		return nil, nil, err
-	}
-	revoked := accountsWithRevocations(later)
-	d := draft{text: policytext.Text(doc)}
-	for _, was := range restored.Accounts {
-		if !revoked[was.SystemID] || was.PasswordHash == "" {
+func (d *draft) keepPasswords(later []store.Policy) (warnings []error) {
+	changed := accountsWithNewPasswords(later)
+	for _, was := range d.old.Accounts {
+		if !changed[was.SystemID] || was.PasswordHash == "" {
 			continue
 		}
 		last := lastWithPassword(later, was.SystemID)
@@ -32,44 +26,26 @@ func (s *Service) keepPasswords(version uint64, restored *configs.Policy, doc []
 		d.copyPasswords(last)
 		warnings = append(warnings, textfile.Errorf("account %s keeps its current password, because a command has changed it since that version", was.SystemID))
 	}
-	switch {
-	case d.err != nil:
-		return nil, nil, Refuse(http.StatusConflict, "", "layout", d.err.Error())
-	case len(warnings) == 0:
-		return doc, nil, nil
-	}
-	return []byte(d.text), warnings, nil
+	return warnings
 }
 
-// versionsAfter returns the versions of the policy that follow the given one, newest first.
-func (s *Service) versionsAfter(version uint64) (later []store.Policy, err error) {
-	for v := s.Store.Policy().Version; v > version; v-- {
-		p, err := s.version(v)
-		if err != nil {
-			return nil, err
-		}
-		later = append(later, p)
-	}
-	return later, nil
-}
-
-// accountsWithRevocations returns the accounts of which one of the versions has revoked a password.
+// accountsWithNewPasswords returns the accounts whose password a command has changed in one of the versions.
 // To add a removed account again also does that.
-func accountsWithRevocations(versions []store.Policy) map[string]bool {
+func accountsWithNewPasswords(versions []store.Policy) map[string]bool {
 	accounts := map[string]bool{}
 	for _, p := range versions {
 		c := adminapi.DecodePolicyCommand(p.Command)
 		addsAccount := c != nil && c.Name == adminapi.CommandAccountAdd && len(c.Args) > 0
-		if RevokesPassword(c) || addsAccount {
+		if ChangesPassword(c) || addsAccount {
 			accounts[c.Args[0]] = true
 		}
 	}
 	return accounts
 }
 
-// RevokesPassword reports whether a command, which may be nil, changes a password. No rollback undoes
+// ChangesPassword reports whether a command, which may be nil, changes a password. No rollback undoes
 // that, because a client may already use the new one, and an old one may have leaked.
-func RevokesPassword(c *adminapi.PolicyCommand) bool {
+func ChangesPassword(c *adminapi.PolicyCommand) bool {
 	if c == nil || len(c.Args) == 0 {
 		return false
 	}
