@@ -48,7 +48,16 @@ func (m *model) acceptOne(c *Accept, s Submission) AcceptItem {
 	if msg.PolicyVersion != 0 && msg.PolicyVersion != m.policy {
 		return AcceptItem{Code: AcceptStalePolicy}
 	}
+	if msg.Resends != 0 {
+		return m.acceptCopy(c, s)
+	}
+	return m.acceptNew(c, s)
+}
+
+func (m *model) acceptNew(c *Accept, s Submission) AcceptItem {
+	msg := s.Message
 	if first, ok := m.recent[modelContent{msg.Account, msg.Digest}]; ok && m.now < first.until {
+		m.adopt(m.head(first.number), &msg)
 		return AcceptItem{Code: AcceptDuplicate, Number: m.head(first.number)}
 	}
 	if s.Charges >= 0 {
@@ -101,11 +110,14 @@ func (m *model) bucketAgain(c Charge) int64 {
 
 func (m *model) takeToken(key string) { m.tokens[key].Sub(m.tokens[key], big.NewRat(1, 1)) }
 
-func sendAction(m *Message) Action {
-	if m.Urgent {
+func (m *model) sendAction(msg *Message) Action {
+	if msg.Resends != 0 && m.version >= CopyQueueVersion {
+		return ActionCopy
+	}
+	if msg.Urgent {
 		return ActionUrgent
 	}
-	if m.Preferred {
+	if msg.Preferred {
 		return ActionPrefer
 	}
 	return ActionSend
@@ -115,7 +127,7 @@ func (m *model) create(msg Message, counted bool) Number {
 	m.numbers++
 	due := m.due(&msg)
 	m.messages[Number(m.numbers)] = &modelMessage{msg, Status{
-		State: StateAccepted, Revision: 1, Action: sendAction(&msg), DueAt: due, Counted: counted, AcceptedAt: m.now, ChangedAt: m.now,
+		State: StateAccepted, Revision: 1, Action: m.sendAction(&msg), DueAt: due, Counted: counted, AcceptedAt: m.now, ChangedAt: m.now,
 	}}
 	return Number(m.numbers)
 }

@@ -33,7 +33,7 @@ func (m *model) finish(o Outcome) bool {
 		case OutcomeRetry:
 			m.refundCharge(o.Attempt, n)
 			m.unsent(n)
-			m.set(n, StateRetry, sendAction(&x.Message), m.unlessExpired(n, o.DueAt))
+			m.set(n, StateRetry, m.sendAction(&x.Message), m.unlessExpired(n, o.DueAt))
 			x.Err = o.Err
 			x.Alone = x.Alone || o.Alone
 		case OutcomeUncertain:
@@ -106,6 +106,7 @@ func (m *model) endOne(n Number, e modelEnd, receipt bool) {
 	if e.doneAt > 0 {
 		x.DoneAt = max(min(e.doneAt, m.now), x.AcceptedAt)
 	}
+	m.freeOriginal(x)
 	if receipt {
 		m.seqs++
 		m.outbox[m.seqs] = n
@@ -137,6 +138,9 @@ func (m *model) report(r DeliveryReport) (code ReportCode) {
 		return ReportMismatch
 	case x.State == StateFinal:
 		delete(m.orphans, r.Orphan)
+		if a != nil && slices.Contains(a.members, r.Number) {
+			m.reportLate(x, r.Ending)
+		}
 		return ReportDuplicate
 	case a == nil || !slices.Contains(a.members, r.Number):
 		return ReportMismatch
@@ -167,7 +171,7 @@ func (m *model) found(it FoundItem) int {
 	case it.Retry:
 		m.refundCharge(x.Attempt, it.Number)
 		m.unsent(it.Number)
-		m.set(it.Number, StateRetry, sendAction(&x.Message), m.unlessExpired(it.Number, it.DueAt))
+		m.set(it.Number, StateRetry, m.sendAction(&x.Message), m.unlessExpired(it.Number, it.DueAt))
 	default:
 		m.set(it.Number, StateUncertain, ActionResolve, it.DueAt)
 	}

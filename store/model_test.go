@@ -36,6 +36,7 @@ type model struct {
 	incoming    map[uint64]modelIncoming
 	heard       map[[16]byte]int64 // digest of an incoming message -> end of duplicate detection
 	days        map[[3]string]*DayCount
+	met         map[modelEvent]bool
 
 	modelSkips
 }
@@ -87,6 +88,7 @@ func newModel() *model {
 		phones: map[string][]modelCharge{}, tokens: map[string]*big.Rat{}, filled: map[string]int64{}, open: map[string]int{},
 		epoch: 1, orphans: map[uint64]int64{}, heads: map[Number]Number{}, recent: map[modelContent]modelFirst{},
 		records: map[[2]string]Record{}, incoming: map[uint64]modelIncoming{}, heard: map[[16]byte]int64{}, days: map[[3]string]*DayCount{},
+		met: map[modelEvent]bool{},
 	}
 }
 
@@ -254,7 +256,7 @@ func (m *model) begin(c *Begin) Result {
 func (m *model) beginOne(c *Begin, a BeginAttempt, att *modelAttempt, member BeginMember) BegunMember {
 	x := m.messages[member.Number]
 	refused := BegunMember{Limit: -1}
-	if x == nil || x.Alone && len(a.Members) > 1 || x.Revision != member.Revision || x.Action != sendAction(&x.Message) || x.DueAt > m.now || x.Expires > 0 && x.Expires <= m.now {
+	if x == nil || x.Alone && len(a.Members) > 1 || x.Revision != member.Revision || x.Action != m.sendAction(&x.Message) || x.DueAt > m.now || x.Expires > 0 && x.Expires <= m.now {
 		return refused
 	}
 	if slices.Contains(att.phones, member.Phone) {
@@ -266,7 +268,7 @@ func (m *model) beginOne(c *Begin, a BeginAttempt, att *modelAttempt, member Beg
 			if x.Expires > 0 {
 				at = min(at, x.Expires)
 			}
-			m.set(member.Number, x.State, sendAction(&x.Message), at)
+			m.set(member.Number, x.State, m.sendAction(&x.Message), at)
 			return BegunMember{Limit: 0, DueAt: at}
 		}
 		id := len(m.phones[charge.Key])

@@ -34,11 +34,20 @@ const (
 // which only a part has. So the record keeps its size.
 const stateHasPrints = 1 << 7
 
+// stateHasLateReport is added likewise if Status.LateReportAt takes the place of Status.DueAt, which no
+// final message has.
+const stateHasLateReport = 1 << 6
+
 func appendStatus(b []byte, s *Status) []byte {
 	state, whole := byte(s.State), uint64(s.Whole)
 	if s.Prints != (Prints{}) {
 		state |= stateHasPrints
 		whole = uint64(s.Prints.Text)<<32 | uint64(s.Prints.Params)
+	}
+	dueAt := s.DueAt
+	if s.LateReportAt != 0 {
+		state |= stateHasLateReport
+		dueAt = s.LateReportAt
 	}
 	b = append(b, state, byte(s.Action), byte(s.Ending), s.Tries)
 	var flags byte
@@ -73,7 +82,7 @@ func appendStatus(b []byte, s *Status) []byte {
 	b = binary.BigEndian.AppendUint64(b, s.Receipt)
 	b = binary.BigEndian.AppendUint64(b, uint64(s.AcceptedAt))
 	b = binary.BigEndian.AppendUint64(b, uint64(s.ChangedAt))
-	b = binary.BigEndian.AppendUint64(b, uint64(s.DueAt))
+	b = binary.BigEndian.AppendUint64(b, uint64(dueAt))
 	b = binary.BigEndian.AppendUint64(b, uint64(s.DoneAt))
 	n := min(len(s.Err), maxErr)
 	b = append(b, byte(n))
@@ -145,6 +154,11 @@ func decodeStatus(b []byte) (Status, error) {
 		s.State &^= stateHasPrints
 		s.Prints = Prints{uint32(s.Whole >> 32), uint32(s.Whole)}
 		s.Whole = 0
+	}
+	if s.State == StateFinal|stateHasLateReport && s.DueAt != 0 {
+		s.State = StateFinal
+		s.LateReportAt = s.DueAt
+		s.DueAt = 0
 	}
 	if int(s.State) >= stateCount || s.State == 0 || s.Action > ActionCopy {
 		d.fail("state")

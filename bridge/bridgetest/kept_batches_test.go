@@ -76,7 +76,7 @@ func TestRunningResendChecksEachBatchAgain(t *testing.T) {
 		{"a repeat to no phone", "no_such_number", anyTime, func(r *rig, e *esme, _ store.Number) { r.reportFailure(repeat(e), "102") }},
 		{"a blocklisted repeat", "blocklisted", anyTime, func(r *rig, e *esme, _ store.Number) { r.reportFailure(repeat(e), "106") }},
 		{"an erased repeat", "maybe_resent", anyTime, func(r *rig, e *esme, _ store.Number) {
-			putEdited(r, "keep_unmatched: true, ", "")
+			putEdited(r, "keep_unmatched: true, ", "keep_texts: false, ")
 			r.report(repeat(e))
 			putEdited(r)
 		}},

@@ -7,17 +7,19 @@ import (
 	"testing"
 	"time"
 
+	"smppbridge/bridge"
 	"smppbridge/bridge/feature/again"
 	"smppbridge/smpp"
 	"smppbridge/store"
 )
 
-// After any sequence of failures and resends, each reminder that the client meant reaches the phone once,
+// After any sequence of failures, resends and stops, each reminder that the client meant reaches the phone once,
 // and not before its time. Equal reminders that are overdue together may share one SMS.
 const (
 	lawReminderArrives = "each reminder arrives"
 	lawReminderInTime  = "a reminder that is resent before its time arrives then"
 	lawReminderOnce    = "no reminder arrives twice, or early"
+	lawStopsOnlyCopies = "a stop cancels all waiting copies, and nothing else"
 )
 
 // TestLawsOfResends plays histories of equal reminders to one phone.
@@ -47,9 +49,17 @@ func generateResendScene(seed uint64) lawScene {
 		{"resend", "oldest newest - -"},
 		{"hour", "phone-off -"},
 		{"resubmit", "parts -"},
+		{"stop"}, // cancel --copies
 	}
 	if rnd.IntN(4) == 0 { // The client resubmits while a copy waits, and that fails too.
 		scene = append(scene[:2], sceneStep{"fail"}, sceneStep{"resend"}, stepPattern{"resubmit", "parts -"}.draw(rnd), sceneStep{"fail", "newest"})
+	}
+	if rnd.IntN(4) == 0 {
+		scene = append(scene, sceneStep{"fail"}, sceneStep{"resend"}, patterns[rnd.IntN(len(patterns))].draw(rnd), sceneStep{"stop"})
+	}
+	if rnd.IntN(6) == 0 { // The provider corrects its report of a failure.
+		scene = append(scene[:2], sceneStep{"hour", "phone-off"})
+		patterns = append(patterns, stepPattern{"late-report", "oldest newest"}, stepPattern{"late-report", "oldest newest"})
 	}
 	for range 2 + rnd.IntN(8) {
 		scene = append(scene, patterns[rnd.IntN(len(patterns))].draw(rnd))
@@ -65,6 +75,7 @@ type resendStage struct {
 	reminders []int // the hour of each
 	arrivals  []int
 	submitted store.Number // the client's latest message
+	broken    verdict
 }
 
 func playResends(t *testing.T, scene lawScene) (v verdict) {
@@ -78,7 +89,7 @@ func playResends(t *testing.T, scene lawScene) (v verdict) {
 		}
 		r.setAny(settings)
 		r.Pause()
-		s := &resendStage{rig: r, start: r.node.Now()}
+		s := &resendStage{rig: r, start: r.node.Now(), broken: verdict{}}
 		for _, step := range scene[1:] {
 			s.play(step)
 		}
@@ -110,10 +121,35 @@ func (s *resendStage) play(step sceneStep) {
 	case "resend":
 		failed := s.choose(step, func(st store.Status) bool { return st.Ending.HasFailed() && !st.Resent })
 		s.resendCount(again.Options{Copies: true}, failed...)
+	case "stop":
+		s.stop()
+	case "late-report":
+		s.reportLate(step)
 	case "hour":
 		s.sendDue(step.has("phone-off"))
 		s.hour++
 		s.jump(1, s.timeOf(s.hour).Sub(s.node.Now()))
+	}
+}
+
+func (s *resendStage) stop() {
+	waits := func(st store.Status) bool { return st.Action.Sends() }
+	own := slices.DeleteFunc(s.choose(nil, waits), func(n store.Number) bool { return s.status(n).Action == store.ActionCopy })
+	_, err := s.CancelMany(s.t.Context(), bridge.Selection{Account: "any", Copies: true}, false)
+	pass(time.Second)
+	if left := s.choose(nil, waits); err != nil || !slices.Equal(left, own) {
+		s.broken[lawStopsOnlyCopies] = fmt.Sprint("messages ", left, " wait instead of ", own, ": ", err)
+	}
+}
+
+// reportLate lets an SMS arrive after all. The bridge cancels no message of the client's own, so that
+// must not have resubmitted it.
+func (s *resendStage) reportLate(step sceneStep) {
+	failed := s.choose(step, func(st store.Status) bool { return st.Ending == store.EndUndeliverable })
+	if len(failed) > 0 && len(s.arrivals) == 0 && s.status(s.submitted).Ending.HasFailed() {
+		s.report(failed[0])
+		pass(time.Second)
+		s.arrivals = append(s.arrivals, s.hour)
 	}
 }
 
@@ -168,7 +204,7 @@ func (s *resendStage) sendDue(isPhoneOff bool) {
 }
 
 func (s *resendStage) judge(resentAt int) verdict {
-	v := verdict{}
+	v := s.broken
 	detail := fmt.Sprint("reminders ", s.reminders, ", arrivals ", s.arrivals)
 	slices.Sort(s.reminders)
 	for i, hour := range s.arrivals {

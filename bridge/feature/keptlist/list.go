@@ -7,7 +7,7 @@
 // node reads the new messages of such accounts, and remembers those to the phones of kept texts.
 //
 //	list.go     reads the messages, and answers callers
-//	message.go  what the list remembers of a message, and which messages are the same SMS
+//	message.go  what the list remembers of a message
 //	state.go    the state of a text
 //	discard.go  records discards, and deletes them with their messages
 //	metrics.go  the figures of the alerts, and the log of lost texts
@@ -19,11 +19,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"hash/maphash"
 	"slices"
 	"sync"
 	"time"
 
+	"smppbridge/bridge/feature/kept"
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/state"
 	"smppbridge/store"
@@ -36,11 +36,9 @@ type List struct {
 	node      *state.Node
 	policy    *policy.Current
 	retention time.Duration
-	seed      maphash.Seed
 
-	mu        sync.Mutex
-	accounts  map[string]*account          // guarded by mu, with all that they hold
-	signNames map[uint64]map[string]string // guarded by mu; see signNamesAt
+	mu       sync.Mutex
+	accounts map[string]*account // guarded by mu, with all that they hold
 }
 
 type account struct {
@@ -54,10 +52,7 @@ type account struct {
 
 // New returns a List for a node that deletes final messages after the retention.
 func New(node *state.Node, p *policy.Current, retention time.Duration) *List {
-	return &List{
-		node: node, policy: p, retention: retention, seed: maphash.MakeSeed(),
-		accounts: map[string]*account{}, signNames: map[uint64]map[string]string{},
-	}
+	return &List{node: node, policy: p, retention: retention, accounts: map[string]*account{}}
 }
 
 // Texts returns the account's kept texts, the oldest first. If numbers are given, it returns only the
@@ -129,17 +124,15 @@ func (l *List) read(a *account) (more bool, err error) {
 	}
 	for i := range items {
 		it := &items[i]
-		if !MayBeKept(&it.Message, &it.Status) && a.byPhone[it.Message.Phone] == nil {
+		if !kept.MayBeKept(&it.Message, &it.Status) && a.byPhone[it.Message.Phone] == nil {
 			continue
 		}
 		m := newMessage(it)
-		m.isTest = l.policy.Load().IsTest(&it.Message)
 		l.describe(m, a.rules, &it.Message, &it.Status)
 		m.settled = m.settled && it.Status.Partner == 0 // Only LookupResult knows the result of two SMS.
 		m.discarded = m.unmatched && IsDiscarded(l.node.Store, m.number)
 		if original := a.byNumber[it.Message.Resends]; original != nil {
 			original.copy, m.submittedAt = m, original.submittedAt
-			m.ofKept = original.unmatched || original.ofKept
 		}
 		a.byPhone[m.phone], a.byNumber[m.number] = append(a.byPhone[m.phone], m), m
 	}

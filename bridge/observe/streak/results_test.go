@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"smppbridge/bridge/state/statetest"
+	"smppbridge/configs"
 	"smppbridge/store"
 )
 
@@ -91,6 +92,62 @@ func TestOnlyLaterMessagesProveARecovery(t *testing.T) {
 		expect(t, history, "template_event", want)
 	}
 	expect(t, "blocked 5m", "last_failure.* new_message", "new_message")
+}
+
+func TestDeliveriesToFailedPhonesProveARecoverySooner(t *testing.T) {
+	counts := New(statetest.NewNode(t))
+	for _, test := range []struct {
+		name         string
+		err          string
+		first, count int // of the phones that get a delivery; the first 20 have failed
+		want         bool
+	}{
+		{"five copies", "112", 0, 5, true},
+		{"four copies", "112", 0, 4, false},
+		{"five other phones", "112", 100, 5, false},
+		{"phones that were only off", "101", 0, 5, false},
+	} {
+		s := newSmallSite(counts)
+		s.end(0, 20, "notice", store.EndUndeliverable, test.err)
+		s.end(50, 1, "notice", store.EndUndeliverable, "112")
+		s.wait(time.Minute)
+		s.end(test.first, test.count, "notice", store.EndDelivered, "000")
+		a := counts.lock("a")
+		got := a.lastSuccess[newMessage] != 0
+		a.mu.Unlock()
+		if got != test.want {
+			t.Errorf("%s: recovered = %t, want %t", test.name, got, test.want)
+		}
+	}
+}
+
+func TestDeliveryUnderABlamedSignatureProvesARecovery(t *testing.T) {
+	const rejected, wrongScene = "isv.SMS_SIGNATURE_ILLEGAL", "isv.SMS_SIGNATURE_SCENE_ILLEGAL"
+	for _, test := range []struct {
+		name, err, code, route, sign string
+		sentAfter                    int64 // the refused message, in ms
+		want                         bool
+	}{
+		{"the same signature", "032", rejected, "r", "银行", 1, true},
+		{"an earlier call", "032", rejected, "r", "银行", -1, false},
+		{"another signature", "032", rejected, "r", "商店", 1, false},
+		{"another route", "032", rejected, "spare", "银行", 1, false},
+		{"a signature only for codes", "032", wrongScene, "r", "银行", 1, false},
+		{"a rejected template", "031", "isv.SMS_TEMPLATE_ILLEGAL", "r", "银行", 1, false},
+	} {
+		c, now := New(statetest.NewNode(t)), time.Now().UnixMilli()
+		policy := testPolicy(false)
+		policy.Templates = append(policy.Templates, configs.Template{Code: "U"})
+		c.UsePolicy(policy)
+		refused := store.PhoneResult{Account: "a", Phone: "139", Route: "r", Sign: "银行", Ending: store.EndRejected, Err: test.err, Code: test.code, At: now}
+		c.ObserveEnd(refused, now, "T", nil, true)
+		arrived := store.PhoneResult{Account: "a", Phone: "138", Route: test.route, Sign: test.sign, Ending: store.EndDelivered, At: now}
+		c.ObserveEnd(arrived, now+test.sentAfter, "U", nil, true)
+		const withoutProof = 2 // The series show the refusal of T, and the delivery of U.
+		if got := len(c.templateMetrics()) > withoutProof; got != test.want {
+			t.Errorf("%s: recovered = %t, want %t", test.name, got, test.want)
+		}
+	}
 }
 
 func TestPastCalls(t *testing.T) {

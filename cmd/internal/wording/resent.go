@@ -7,6 +7,7 @@ import (
 	"smppbridge/bridge/journal"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/configs/shell"
+	"smppbridge/store/errcode"
 )
 
 // ResendCommand returns the command that resends the failed messages of a period. Of the filter's other
@@ -39,8 +40,11 @@ func WasResent(m *adminapi.Message) bool {
 func (s *Summary) explainResend(l *Language, m journal.Record, live adminapi.Message, accepted string) {
 	s.Details = slices.Insert(s.Details, 0, l.Text("resent.original", l.failureClause(m)))
 	c := live.Copy
-	if c == nil {
+	if c == nil || c.Err == errcode.Superseded {
 		s.Heading = l.Text("resent.heading.equal")
+		if c != nil {
+			s.Heading = l.Text("resent.heading.replaced", c.ShortRef())
+		}
 		s.NextStep = l.Text("staff.label", l.Text("resent.staff.equal"))
 		s.Customer = l.Text("resent.customer.open", accepted)
 		return
@@ -49,4 +53,20 @@ func (s *Summary) explainResend(l *Language, m journal.Record, live adminapi.Mes
 	s.Heading = l.Text("resent.heading."+result, c.ShortRef(), l.failureClause(*c))
 	s.NextStep = l.Text("staff.label", l.Text("resent.staff.copy", c.ShortRef()))
 	s.Customer = l.Text("resent.customer."+result, accepted, ClockOnDay(c.AcceptedAt.Add(DeliveryTime(*c)), live.AcceptedAt))
+}
+
+// explainLateReport is for a failed message whose SMS has reached the phone after all, or for its copy.
+func (s *Summary) explainLateReport(l *Language, m journal.Record, live adminapi.Message, accepted string) {
+	s.Heading = l.Text("resent.heading.late", ClockOnDay(live.LateReportAt, live.AcceptedAt))
+	if live.CopyOf == "" {
+		s.Details = slices.Insert(s.Details, 0, l.Text("resent.first_report", l.failureClause(m)))
+	}
+	s.NextStep = l.Text("staff.label", l.Text("resent.staff.late"))
+	s.Customer = l.Text("resent.customer.late", accepted)
+}
+
+// explainUnsentCopy refers to the original, which alone shows whether the phone still lacks the message.
+func (s *Summary) explainUnsentCopy(l *Language, live adminapi.Message) {
+	s.NextStep = l.Text("staff.label", l.Text("resent.staff.original", live.CopyOf))
+	s.Customer = ""
 }

@@ -99,7 +99,7 @@ func offerKept(r *request, id string, q adminapi.KeptQuery) (o keptOffer, err er
 	}
 	o.Numbers = encodeNumbers(sendable)
 	for _, age := range o.Ages {
-		c := keptChoice{Age: time.Duration(age.Hours) * time.Hour, Cost: r.currency().Total(age.Cost), Count: age.Count}
+		c := keptChoice{Age: time.Duration(age.Hours) * time.Hour, Cost: r.costOfResend(age.Cost), Count: age.Count}
 		if !age.Since.IsZero() {
 			c.Since = age.Since.Format(time.RFC3339Nano)
 		}

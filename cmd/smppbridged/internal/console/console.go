@@ -14,6 +14,7 @@ import (
 	"smppbridge/cmd/internal/wording"
 	"smppbridge/cmd/smppbridged/internal/access"
 	"smppbridge/configs"
+	"smppbridge/store"
 )
 
 //go:embed templates static
@@ -54,6 +55,8 @@ type Config struct {
 	IsNew func() bool
 	// Uncertain returns the number of uncertain messages in the cluster. It may be nil.
 	Uncertain func() int
+	// Copies returns the accounts whose copies wait, and whether a cancel lets their originals be resent. It may be nil.
+	Copies func() (accounts []store.DueAccount, freesOriginals bool)
 }
 
 // A Console serves the web interface of one node.
