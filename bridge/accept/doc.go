@@ -41,6 +41,7 @@
 //   - If the policy changes before the commit, the message is checked again. No message is
 //     accepted under an old policy.
 //   - The parts of long messages are committed in the order in which their session sent them.
+//     So are its messages to one phone, except one-time codes.
 //   - Sessions are served round robin, so a session that floods the node does not delay the
 //     others.
 //

@@ -2,9 +2,10 @@ package accept
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 	"time"
+
+	"smppbridge/bridge/session"
 )
 
 // fairQueue holds the submissions that wait to be committed, in one queue per session.
@@ -12,10 +13,9 @@ import (
 // session with one submission gets into the next group, even if another session has a thousand
 // waiting.
 //
-// The store must receive the parts of long messages in the order in which a session sent them.
-// But concurrent groups can be committed in any order. So a session can have parts in only one
-// group at a time. If the session's next submission is also a part, its queue waits until that
-// group has been answered.
+// The store must receive each sequence in the order in which its session sent it. But concurrent
+// groups can be committed in any order, so only one group at a time has submissions of a sequence.
+// If a session's next submission belongs to it too, its queue waits until that group has been answered.
 type fairQueue struct {
 	ring      []*sessionQueue       // non-empty queues; the first is served next
 	bySession map[any]*sessionQueue // the same queues as in fairQueue.ring, by session
@@ -23,8 +23,19 @@ type fairQueue struct {
 	length    int                   // total number of queued submissions
 	added     uint64                // number of calls of fairQueue.add
 
-	// partsInFlight maps a session to the unfinished group that holds its long-message parts.
-	partsInFlight map[any][]*submission
+	inFlight []groupInFlight
+}
+
+// A sequence is a session's messages to one phone, or its parts of long messages if phone is empty.
+type sequence struct {
+	session *session.Session
+	phone   string
+}
+
+// A groupInFlight holds the sequences of an unfinished group.
+type groupInFlight struct {
+	first     *submission
+	sequences map[sequence]bool
 }
 
 // sessionQueue holds the submissions of one session, the oldest first.
@@ -142,29 +153,37 @@ func (l *fairQueue) takeGroup(cutoff time.Time) (group, late []*submission) {
 
 // ready reports whether a session has a submission that can join the next group.
 func (l *fairQueue) ready(own *sessionQueue) bool {
-	return !own.empty() && (!own.list[own.head].isPart() || l.partsInFlight[own.session] == nil)
+	if own.empty() {
+		return false
+	}
+	for _, g := range l.inFlight {
+		for seq := range own.list[own.head].sequences {
+			if g.sequences[seq] {
+				return false
+			}
+		}
+	}
+	return true
 }
 
 // anyReady reports whether any submission can join the next group.
 func (l *fairQueue) anyReady() bool { return slices.ContainsFunc(l.ring, l.ready) }
 
-// begin is called for a new group. It records the sessions that have long-message parts in that
-// group.
+// begin records the sequences of a new group.
 func (l *fairQueue) begin(group []*submission) {
-	if l.partsInFlight == nil {
-		l.partsInFlight = make(map[any][]*submission)
-	}
+	g := groupInFlight{first: group[0], sequences: make(map[sequence]bool, len(group))}
 	for _, s := range group {
-		if s.isPart() {
-			l.partsInFlight[s.sender()] = group
+		for seq := range s.sequences {
+			g.sequences[seq] = true
 		}
 	}
+	l.inFlight = append(l.inFlight, g)
 }
 
-// finish records that the submissions of a group have been answered. Their sessions can then
-// put message parts into another group.
+// finish records that the submissions of a group have been answered. Their sequences can then
+// continue in another group.
 func (l *fairQueue) finish(group []*submission) {
-	maps.DeleteFunc(l.partsInFlight, func(_ any, g []*submission) bool { return &g[0] == &group[0] })
+	l.inFlight = slices.DeleteFunc(l.inFlight, func(g groupInFlight) bool { return g.first == group[0] })
 }
 
 // endTurn advances the round robin to the next session.

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"smppbridge/bridge/session"
+	"smppbridge/configs"
 	"smppbridge/store"
 )
 
@@ -141,6 +142,36 @@ func TestOnlyPartsWaitForEarlierParts(t *testing.T) {
 		l.add(tt.next)
 		if got := l.anyReady(); got != tt.want {
 			t.Errorf("%s: ready = %t, want %t", tt.name, got, tt.want)
+		}
+	}
+}
+
+func TestMessageWaitsForTheCommitOfAnEarlierOneToItsPhone(t *testing.T) {
+	s, other := new(session.Session), new(session.Session)
+	notice := store.Message{Phone: "13900000001"}
+	elsewhere := store.Message{Phone: "13900000002"}
+	code := store.Message{Phone: notice.Phone, Class: configs.ClassOTP}
+	for _, tt := range []struct {
+		name string
+		next *submission
+		want bool
+	}{
+		{"the same phone", &submission{session: s, message: notice}, false},
+		{"a list with that phone", &submission{session: s, multi: &multi{messages: []store.Message{elsewhere, notice}}}, false},
+		{"another phone", &submission{session: s, message: elsewhere}, true},
+		{"another session", &submission{session: other, message: notice}, true},
+		{"a code", &submission{session: s, message: code}, true},
+	} {
+		var l fairQueue
+		group := []*submission{{session: s, message: notice}}
+		l.begin(group)
+		l.add(tt.next)
+		if got := l.anyReady(); got != tt.want {
+			t.Errorf("%s: ready = %t, want %t", tt.name, got, tt.want)
+		}
+		l.finish(group)
+		if !l.anyReady() {
+			t.Errorf("%s: not ready after the commit", tt.name)
 		}
 	}
 }

@@ -24,8 +24,8 @@ func TestSmallGroupWaitsForTheGroupInFlight(t *testing.T) {
 				e := r.bind("any", smpp.Transmitter)
 				e.accepted("answered")
 				resume := r.delayNextGroup(applied, 0)
-				for _, text := range []string{"in flight", "waiting"} {
-					e.submit(text)
+				for i, text := range []string{"in flight", "waiting"} {
+					e.submit(text, to(i))
 					pass(0)
 				}
 				if got := statetest.Proposed[*store.Accept](r.node); got != 2 {

@@ -185,8 +185,8 @@ func TestStopEndsReadersBlockedOnAFullQueue(t *testing.T) {
 		})
 		inside, gone, waits := r.bind("single", smpp.Transmitter), r.bind("any", smpp.Transmitter), r.bind("keep", smpp.Transmitter)
 		// After this loop, two submits are being committed and the third is queued.
-		for range 3 {
-			inside.submit("hello")
+		for i := range 3 {
+			inside.submit("hello", to(i))
 			pass(100 * time.Millisecond)
 		}
 		var read [2]atomic.Int32
