@@ -58,7 +58,7 @@ func (h httpMessages) describe(ctx context.Context, messages []storedMessage) (l
 			wait = notDue(&m.Message, &m.status)
 		case sends || m.status.State == store.StatePart:
 			if shared.Reason == "" {
-				shared = h.waits.explain(ctx, &m.Message, &m.status)[0]
+				shared = h.waits.explain(ctx, 0, &m.Message, &m.status)[0]
 			}
 			wait = shared
 		}

@@ -86,6 +86,7 @@ func TestAckOrReceipt(t *testing.T) {
 					for i := range n {
 						time.Sleep(time.Duration(i%4*100) * time.Millisecond)
 						m := submitSM(fmt.Sprintf("hello %d", i))
+						to(i)(m)
 						m.RegisteredDelivery = smpp.RegisteredDeliveryAlways
 						if _, err := e.Conn().Write(smpp.Append(nil, smpp.StatusOK, uint32(i+10), m)); err != nil {
 							t.Errorf("submit: %v", err)

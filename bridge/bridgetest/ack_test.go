@@ -211,7 +211,7 @@ func TestReceiptAfterLateResponse(t *testing.T) {
 		sender, receiver := r.bind("acked", smpp.Transmitter), r.bind("acked", smpp.Receiver)
 		sender.submit("hello first")
 		pass(time.Second)
-		second := sender.accepted("hello second")
+		second := sender.accepted("hello second", to(2))
 		if second != 2 {
 			t.Fatalf("the response is for message %s, want message 2", second)
 		}

@@ -129,7 +129,9 @@ func TestProbePrefersLessUrgentMessages(t *testing.T) {
 		}
 		e.submits("码4711", 20)
 		e.submits("知hello", 20)
-		e.submits("批hello", 20)
+		for i := range 20 {
+			e.accepted("批hello", to(100+i))
+		}
 		down.Store(false)
 		before := len(r.api.called())
 		pass(7 * time.Second)

@@ -63,3 +63,43 @@ func BenchmarkRound(b *testing.B) {
 		}
 	})
 }
+
+// BenchmarkBacklog sends a backlog of 20,000 phones, whose messages follow each other.
+func BenchmarkBacklog(b *testing.B) {
+	const phones, group = 20_000, 250
+	doc := strings.NewReplacer("batch: 10", "batch: 100", "workers: 4", "workers: 64", "qps: 1000", "qps: 100000").Replace(rigPolicy)
+	for _, each := range []int{1, 3} {
+		b.Run(fmt.Sprint(each, " each"), func(b *testing.B) {
+			b.ReportAllocs()
+			for range b.N {
+				b.StopTimer()
+				r := newRig(b, doc)
+				var list []store.Submission
+				for i := range phones * each {
+					list = append(list, r.submission("main", "批您的预约A1已确认，请按时就诊。", i/each))
+					if len(list) == group {
+						r.commit(list)
+						list = nil
+					}
+				}
+				b.StartTimer()
+				r.drain()
+				b.ReportMetric(float64(len(r.sent)), "calls")
+			}
+		})
+	}
+}
+
+// drain runs rounds, and records their outcomes, until no message is due.
+func (r *rig) drain() {
+	for len(r.node.Store.DueAccounts(store.ActionSend)) > 0 {
+		if _, err := r.round(r.t.Context()); err != nil {
+			r.t.Fatal(err)
+		}
+		r.calls.Wait()
+		if len(r.recorder.outcomes) > 0 {
+			r.recorder.record(r.t.Context(), collect(<-r.recorder.outcomes, r.recorder.outcomes, maxOutcomes))
+		}
+		r.cluster.ForgetProposals()
+	}
+}

@@ -189,7 +189,31 @@ func (j *judge) obstacles(m *message, routes []string) spans {
 	for _, o := range j.newer(m) { // It holds m back, and for some seconds after its end.
 		list = append(list, span{o.due(), o.ended() + 5*sec})
 	}
+	for _, o := range j.earlier(m) {
+		list = append(list, span{o.due(), j.lineFreeAt(o)})
+	}
 	return list
+}
+
+// earlier returns the messages that can be before m in its phone's line (promise 9). A code waits for none.
+func (j *judge) earlier(m *message) []*message {
+	if m.class == otp {
+		return nil
+	}
+	latest := max(j.acceptedAt(m), m.sendAt)
+	return filter(j.messages, func(o *message) bool {
+		return o != m && o.phone == m.phone && o.account == m.account && o.class != otp && o.due() <= latest
+	})
+}
+
+// lineFreeAt returns from when the message no longer holds up later ones to its phone.
+func (j *judge) lineFreeAt(m *message) moment {
+	for _, c := range m.calls {
+		if c.answer == answerOK && !m.repeated() && !j.mayLoseAnswer(c) {
+			return c.ended + commitWithin
+		}
+	}
+	return m.ended()
 }
 
 // turnDeadline is like deadline, but a chance must also be long enough for the calls that go first.
