@@ -265,6 +265,10 @@ func TestInitAnswers(t *testing.T) {
 		{"--yes", "", []aliyunsim.Template{abroad}, "app  "},
 		{"--yes --mainland --account crm --queue Q-1", "", []aliyunsim.Template{abroad}, "crm national Q-1"},
 		{"", "shop\nno\nQ-2\n", nil, "shop  Q-2"},
+		{"", "shop\nno\nQ-SmsUp， Q-SmsReport\n", nil, "shop  Q-SmsReport Q-SmsUp"},
+		{"--yes --queue Q-SmsUp --queue Q-1", "", nil, "app national Q-1 Q-SmsUp"},
+		{"--yes --queue Q-SmsReport", "", nil, "app national Q-SmsReport"},
+		{"--yes --queue Q-SmsUp", "", nil, "app national  Q-SmsUp"},
 	} {
 		args, dir := initArgs(t, bookshop(t, c.more...), "Secret0123")
 		out, err := runCommand(t, c.typed, append(args, strings.Fields(c.flags)...)...)
@@ -276,8 +280,13 @@ func TestInitAnswers(t *testing.T) {
 		}
 		p, err := configs.LoadPolicy(dir + "/policy.yaml")
 		cli.Must(err)
-		if got := p.Accounts[0].SystemID + " " + p.Accounts[0].TON1 + " " + append(p.Queues, configs.Queue{})[0].Reports; got != c.want {
-			t.Errorf("%+v: account, ton_1 and queue = %q", c, got)
+		queue := append(p.Queues, configs.Queue{})[0]
+		got := p.Accounts[0].SystemID + " " + p.Accounts[0].TON1 + " " + strings.TrimSuffix(queue.Reports+" "+queue.Incoming, " ")
+		if got != c.want {
+			t.Errorf("%+v: account, ton_1 and queues = %q", c, got)
+		}
+		if warns := strings.Contains(out, "Without the SmsUp queue"); warns != (queue.Incoming == "") {
+			t.Errorf("%+v: the note on lost replies is shown: %t", c, warns)
 		}
 	}
 }
@@ -290,6 +299,7 @@ func TestInitWritesNothingAfterAFault(t *testing.T) {
 		{denied: "QuerySmsSignList", want: `permission dysms:QuerySmsSignList.*\n.*"Action": \["dysms:SendSms"`},
 		{denied: "QuerySendDetails", want: "permission dysms:QuerySendDetails"},
 		{flags: "--queue a/b", want: "not the name of a queue"},
+		{flags: "--queue A-SmsUp,B-SmsUp", want: "not the name of a queue"},
 		{flags: "--sign 别家", want: "青禾书店"},
 		{flags: "--dry-run", want: "would write"},
 	} {

@@ -20,9 +20,9 @@ import (
 	"smppbridge/configs/textfile"
 )
 
-// ReasonReply marks a record that is not a refusal but an incoming message: its time, phone number
-// and owner, without its text. Detail is "opt_out", "opt_in" or empty. Only a Query with this
-// Reason finds such records.
+// ReasonReply marks a record that is not a refusal but a delivery.ReplyNote, which has no text. If the
+// reply has arrived, Status is empty and Detail is its kind. If it has ended, Status says how, and
+// Detail is its seq. Only a Query with this Reason finds such records.
 const ReasonReply = "reply"
 
 // A Query selects one page of refused submits, newest first. An empty field matches all submits.
@@ -103,12 +103,27 @@ func (it item) Key() string {
 // Find searches the refused submits of all nodes. It obeys [journal.WithScope]. All its errors wrap
 // journal.ErrBadQuery.
 func (l *Log) Find(ctx context.Context, q Query) (Page, error) {
-	s, err := newSearch(q, l.opts.Now())
+	page, err := l.FindUnmasked(ctx, q)
 	if err != nil {
-		return Page{}, err
+		return page, err
 	}
 	if q.Unmasked {
 		l.opts.Log.WarnContext(ctx, "refused submits requested with unmasked phone numbers", "remote", q.Remote, "system_id", q.Account)
+		return page, nil
+	}
+	for i, r := range page.Refused {
+		if r.Phone != "" {
+			page.Refused[i].Phone = provider.MaskNumber(r.Phone)
+		}
+	}
+	return page, nil
+}
+
+// FindUnmasked is like Find, for a caller that masks the phone numbers itself.
+func (l *Log) FindUnmasked(ctx context.Context, q Query) (Page, error) {
+	s, err := newSearch(q, l.opts.Now())
+	if err != nil {
+		return Page{}, err
 	}
 	s.Scope = journal.ScopeOf(ctx)
 	items, unanswered := l.lists.Collect(ctx, s)
@@ -139,9 +154,6 @@ func (l *Log) Find(ctx context.Context, q Query) (Page, error) {
 		}
 		r.Sentence = sentences[r.Reason]
 		r.Mistyped = wanted != "" && r.Phone != wanted
-		if !q.Unmasked && r.Phone != "" {
-			r.Phone = provider.MaskNumber(r.Phone)
-		}
 		page.Refused = append(page.Refused, r)
 	}
 	return page, nil

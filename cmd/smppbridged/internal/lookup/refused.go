@@ -12,18 +12,24 @@ import (
 // field holds the message_id of an accepted message, and selects the refusals for that
 // message's phone number.
 func (m Messages) Refused(ctx context.Context, log *refused.Log, q refused.Query) (refused.Page, error) {
-	switch {
-	case q.SamePhone == "":
-		return log.Find(ctx, q)
-	case q.Phone != "":
-		return refused.Page{}, fmt.Errorf("%w: give either phone or same_phone", journal.ErrBadQuery)
-	case m.Journal == nil:
-		return refused.Page{}, ErrNoJournal
-	}
-	phone, err := m.Journal.PhoneOf(ctx, q.SamePhone, q.Account)
+	q, err := m.withPhone(ctx, q)
 	if err != nil {
 		return refused.Page{}, err
 	}
-	q.Phone, q.SamePhone = "+"+phone, ""
 	return log.Find(ctx, q)
+}
+
+// withPhone replaces q.SamePhone with the phone number of that message.
+func (m Messages) withPhone(ctx context.Context, q refused.Query) (refused.Query, error) {
+	switch {
+	case q.SamePhone == "":
+		return q, nil
+	case q.Phone != "":
+		return q, fmt.Errorf("%w: give either phone or same_phone", journal.ErrBadQuery)
+	case m.Journal == nil:
+		return q, ErrNoJournal
+	}
+	phone, err := m.Journal.PhoneOf(ctx, q.SamePhone, q.Account)
+	q.Phone, q.SamePhone = "+"+phone, ""
+	return q, err
 }

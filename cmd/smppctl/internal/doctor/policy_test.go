@@ -37,3 +37,25 @@ func TestPollingIsAWarningOnlyBesideAQueue(t *testing.T) {
 		}
 	}
 }
+
+func TestMissingReplyQueueIsAWarningOnlyBesidePromotions(t *testing.T) {
+	const advert = `templates: [{code: SMS_1, class: promotion, text: sale}]`
+	for doc, want := range map[string]string{
+		`{routes: [{name: r}], templates: [{code: SMS_1, class: notice, text: hi}]}`:                        OK,
+		`{routes: [{name: r}], ` + advert + `}`:                                                             Warn,
+		`{routes: [{name: r}], queues: [{name: q, reports: reports}], ` + advert + `}`:                      Warn,
+		`{routes: [{name: r}], queues: [{name: q, incoming: replies, credentials: other}], ` + advert + `}`: Warn,
+		`{routes: [{name: r}], queues: [{name: q, incoming: replies}], ` + advert + `}`:                     "",
+		`{routes: [{name: r, kind: tencent, tencent: {app_id: "1"}}], ` + advert + `}`:                      "",
+	} {
+		d := doctor{policy: policytext.Parse([]byte(doc))}
+		d.checkReplies(t.Context())
+		var got string
+		for _, f := range d.findings {
+			got += f.Result
+		}
+		if got != want {
+			t.Errorf("%s: findings = %v, want the result %q", doc, d.findings, want)
+		}
+	}
+}

@@ -110,17 +110,28 @@ func (s *firstSetup) sayLeftOut(c provider.Catalog, p *configs.Policy) {
 	}
 }
 
-// tryQueues warns of a queue that the node could not read. The node then polls, so it still works.
+// tryQueues warns of a queue that the node could not read. The node still sends, and polls for reports.
 func (s *firstSetup) tryQueues(keys aliyun.Keys, p *configs.Policy) {
-	for i := range p.Queues {
-		ctx, cancel := context.WithTimeout(s.Cmd.Context(), 30*time.Second)
-		if err := doctor.TryQueue(ctx, &p.Queues[i], aliyun.Given(keys)); err != nil {
-			warning := "queue_fails"
-			if doctor.IsOnlyLook(err) {
-				warning = "queue_doubt"
-			}
-			s.say(warning, p.Queues[i].Reports, doctor.Describe(err), cli.Translate(s.Cmd, doctor.QueueCure(err)))
+	for _, q := range p.Queues {
+		reports, replies := q, q
+		reports.Incoming = ""
+		replies.Reports = ""
+		s.tryQueue(keys, &reports, q.Reports)
+		s.tryQueue(keys, &replies, q.Incoming)
+	}
+}
+
+func (s *firstSetup) tryQueue(keys aliyun.Keys, q *configs.Queue, name string) {
+	if name == "" {
+		return
+	}
+	ctx, cancel := context.WithTimeout(s.Cmd.Context(), 30*time.Second)
+	defer cancel()
+	if err := doctor.TryQueue(ctx, q, aliyun.Given(keys)); err != nil {
+		warning := "queue_fails"
+		if doctor.IsOnlyLook(err) {
+			warning = "queue_doubt"
 		}
-		cancel()
+		s.say(warning, name, doctor.Describe(err), cli.Translate(s.Cmd, doctor.QueueCure(err)))
 	}
 }

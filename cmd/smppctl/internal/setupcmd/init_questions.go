@@ -10,6 +10,7 @@ import (
 	"os/user"
 	"strconv"
 	"strings"
+	"unicode"
 
 	"github.com/spf13/cobra"
 
@@ -73,7 +74,7 @@ func (s *firstSetup) checkPolicyWith(folder *setup.Folder, c provider.Catalog, f
 	}
 	probe := s.firstPolicy
 	if flag == "account" { // These come later, and their flags can be wrong.
-		probe.sign, probe.queue = "", ""
+		probe.sign, probe.reportQueue, probe.replyQueue = "", "", ""
 	}
 	doc, err := probe.document(c, hash)
 	if err == nil {
@@ -86,6 +87,24 @@ func (s *firstSetup) checkPolicyWith(folder *setup.Folder, c provider.Catalog, f
 		}
 	}
 	return nil
+}
+
+// splitQueues sorts the typed names of queues by their kind, with which Alibaba Cloud ends them. It never
+// derives one name from the other, because reading a queue deletes another application's messages.
+// Two names of one kind stay joined, so that the policy's check refuses them.
+func splitQueues(answer string) (reports, replies string) {
+	isSeparator := func(r rune) bool { return unicode.IsSpace(r) || strings.ContainsRune(",;，；、", r) }
+	var ofReports, ofReplies []string
+	for _, name := range strings.FieldsFunc(answer, isSeparator) {
+		switch {
+		case name == "none":
+		case strings.HasSuffix(strings.ToLower(name), "smsup"):
+			ofReplies = append(ofReplies, name)
+		default:
+			ofReports = append(ofReports, name)
+		}
+	}
+	return strings.Join(ofReports, ","), strings.Join(ofReplies, ",")
 }
 
 func (s *firstSetup) acceptPrice(answer string) error {

@@ -73,7 +73,7 @@ func TestForgetCoversEveryView(t *testing.T) {
 			return views
 		}
 		before := strings.Join(showing(), "\n")
-		for _, view := range []string{"uncertain", "MESSAGE", "find", "refused", "incoming", "HTTP API"} {
+		for _, view := range []string{"uncertain", "MESSAGE", "find", "refused", "incoming", "replies", "HTTP API"} {
 			if !strings.Contains(before, view) {
 				t.Errorf("the view %s does not show the number before it is forgotten", view)
 			}

@@ -1,0 +1,129 @@
+package lookup
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"smppbridge/bridge/delivery"
+	"smppbridge/bridge/journal"
+	"smppbridge/bridge/journal/refused"
+	"smppbridge/bridge/policy"
+	"smppbridge/bridge/provider"
+	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/store"
+)
+
+const (
+	maxReplies = 20
+	// maxReplyNotes is far more than maxReplies need, so that a cut between two notes of a reply does not show.
+	maxReplyNotes = 1000
+	// noteSkew is the most by which the note of an arrival and its outbox entry differ in time. Different
+	// nodes stamp them.
+	noteSkew = 5 * time.Minute
+)
+
+// Replies lists a phone's replies. It joins the notes of all nodes with the uncollected replies.
+func (m Messages) Replies(ctx context.Context, log *refused.Log, req adminapi.RepliesRequest) (out adminapi.Replies, err error) {
+	if req.Phone+req.SamePhone == "" {
+		return out, fmt.Errorf("%w: give either phone or same_phone", journal.ErrBadQuery)
+	}
+	q, err := m.withPhone(ctx, refused.Query{
+		Phone: req.Phone, SamePhone: req.SamePhone, Account: req.Account, Reason: refused.ReasonReply, Limit: maxReplyNotes,
+	})
+	if err != nil {
+		return out, err
+	}
+	isBehind := len(m.syncWithLeader(ctx)) > 0
+	notes, err := log.FindUnmasked(ctx, q)
+	if err != nil {
+		return out, err
+	}
+	uncollected, err := m.uncollectedOf(ctx, q, notes.Refused)
+	if err != nil {
+		return out, err
+	}
+	list := slices.DeleteFunc(joinReplies(uncollected, notes.Refused), func(r adminapi.Reply) bool {
+		return r.ReceivedAt.Before(req.Since) || !req.Before.IsZero() && !r.ReceivedAt.Before(req.Before)
+	})
+	out.Replies = list[:min(len(list), maxReplies)]
+	out.More = len(list) > maxReplies
+	out.Incomplete = isBehind || len(notes.Lost)+len(notes.Unanswered) > 0
+	for i, r := range out.Replies {
+		if !req.Unmasked {
+			out.Replies[i].Phone = provider.MaskNumber(r.Phone)
+			out.Replies[i].Text = ""
+		}
+	}
+	return out, nil
+}
+
+// uncollectedOf returns the newest uncollected replies of the phones that q means. The notes have those
+// phones, unless a crash has lost a note.
+func (m Messages) uncollectedOf(ctx context.Context, q refused.Query, notes []refused.Record) ([]delivery.Reply, error) {
+	phones := map[string]bool{}
+	if phone, err := policy.NormalizePhone(q.Phone, 0, "86"); err == nil {
+		phones[phone] = true
+	}
+	for _, n := range notes {
+		phones[n.Phone] = true
+	}
+	list, err := m.Bridge.Replies().Uncollected()
+	scope := journal.ScopeOf(ctx)
+	list = slices.DeleteFunc(list, func(r delivery.Reply) bool {
+		isOtherAccount := q.Account != "" && r.Account != q.Account
+		return !phones[r.Phone] || isOtherAccount || !scope.Has(r.Account)
+	})
+	return list[max(0, len(list)-maxReplyNotes):], err
+}
+
+// joinReplies returns one Reply for each entry that an outbox has or had, newest first. A delivery has
+// no note, so an entry counts as delivered if it has arrived, is gone, and has no note of another end.
+func joinReplies(uncollected []delivery.Reply, notes []refused.Record) []adminapi.Reply {
+	list := []adminapi.Reply{}
+	isListed := map[string]bool{} // by seq
+	for _, r := range slices.Backward(uncollected) {
+		isListed[fmt.Sprint(r.Seq)] = true
+		list = append(list, adminapi.Reply{
+			ReceivedAt: store.FromMillis(r.QueuedAt).UTC(), Phone: r.Phone, Account: r.Account, State: r.State, Seq: r.Seq, Text: r.Text,
+		})
+	}
+	var arrivals []refused.Record
+	for _, n := range notes {
+		switch {
+		case n.Status == "":
+			arrivals = append(arrivals, n)
+		case !isListed[n.Detail]: // Two operators can end one reply at the same time.
+			isListed[n.Detail] = true
+			list = append(list, adminapi.Reply{ReceivedAt: n.At, Phone: n.Phone, Account: n.Account, State: n.Status})
+		}
+	}
+	for i := range list {
+		if own := arrivalOf(&list[i], arrivals); own >= 0 {
+			list[i].Kind = arrivals[own].Detail
+			arrivals = slices.Delete(arrivals, own, own+1)
+		}
+	}
+	for _, n := range arrivals {
+		state := delivery.ReplyDelivered
+		if n.Account == store.NoOwner {
+			state = adminapi.ReplyUnknown
+		}
+		list = append(list, adminapi.Reply{ReceivedAt: n.At, Phone: n.Phone, Kind: n.Detail, Account: n.Account, State: state})
+	}
+	slices.SortStableFunc(list, func(a, b adminapi.Reply) int { return b.ReceivedAt.Compare(a.ReceivedAt) })
+	return list
+}
+
+// arrivalOf returns the index of a reply's note, or -1. That note has no seq, so it is the nearest in time.
+func arrivalOf(r *adminapi.Reply, arrivals []refused.Record) int {
+	nearest, least := -1, noteSkew
+	for i := range arrivals {
+		n := &arrivals[i]
+		if distance := n.At.Sub(r.ReceivedAt).Abs(); distance < least && n.Phone == r.Phone && n.Account == r.Account {
+			nearest, least = i, distance
+		}
+	}
+	return nearest
+}
