@@ -51,6 +51,8 @@ type UserChange struct {
 
 	// Base is optional. If it differs from the user's password_version, the request is refused.
 	Base string `json:"base,omitempty"`
+	// WasRole is optional. If it differs from the user's role, the request is refused.
+	WasRole string `json:"was_role,omitempty"`
 }
 
 // A User is a person or script with access to the admin listener.

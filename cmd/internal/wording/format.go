@@ -3,6 +3,7 @@ package wording
 import (
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 	"time"
 
@@ -83,6 +84,43 @@ var lastFourDigits = regexp.MustCompile(`^\d{4}$`)
 func MaskLastDigits(input string) (masked string, ok bool) {
 	digits := strings.TrimSpace(textfile.Fold(input))
 	return "*" + digits, lastFourDigits.MatchString(digits)
+}
+
+// numberShapes has the forms of a phone number among words, the most certain first: a mobile or
+// international number, any long number, and the last four digits.
+var numberShapes = []*regexp.Regexp{
+	regexp.MustCompile(`(?:\+|\b)(?:(?:00)?86[ -]?)?1[3-9]\d[ -]?(?:\d{4}|\*{3,4})[ -]?\d{4}\b|\+\d[\d ()-]{5,}\d`),
+	regexp.MustCompile(`\d{7,}`),
+	regexp.MustCompile(`\b\d{4}\b`),
+}
+
+var asciiLetters = regexp.MustCompile(`[A-Za-z_]+`)
+
+// NumberIn returns the one phone number that stands among words, as in "手机:13912347001" or "尾号7001".
+// It returns "" if the text is a bare number, or has none or several. Apply textfile.Fold first.
+func NumberIn(text string) string {
+	if _, notPhone := journal.PhoneCondition(text); notPhone == nil {
+		return ""
+	}
+	shapes := numberShapes
+	if MayBeID(text) { // Most ids have some digits.
+		shapes = shapes[:1]
+	}
+	text = asciiLetters.ReplaceAllString(text, ",")
+	for _, shape := range shapes {
+		switch found := slices.Compact(shape.FindAllString(text, -1)); {
+		case len(found) == 1:
+			return found[0]
+		case len(found) > 1:
+			return ""
+		}
+	}
+	return ""
+}
+
+// MayBeID reports whether a text can be a ref or another id of a message. These are single ASCII words.
+func MayBeID(text string) bool {
+	return !strings.ContainsFunc(text, func(c rune) bool { return c <= ' ' || c > '~' })
 }
 
 // IsMaskedPhone reports whether a phone filter has wildcards, so that it can match several numbers.

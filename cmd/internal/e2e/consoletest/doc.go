@@ -13,6 +13,7 @@
 //	design_test.go       inspects every page that a link leads to, and tries the menu and the copy button
 //	pages_test.go        logs in, and takes the manual's screenshots
 //	editing_test.go      tries Back, Reload, conflicts, an ended login and a change of language in forms
+//	returning_test.go    tries the policy's draft, results that are shown again, and pasted input
 //	gallery_test.go      saves pictures of each page in both themes, for a review of the design
 //	updates_test.go      checks how an open page updates itself
 //	old_browser_test.go  checks what the script does in place of an old browser

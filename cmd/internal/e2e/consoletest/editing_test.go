@@ -82,7 +82,7 @@ func TestPreferencesAndLoginsLoseNothing(t *testing.T) {
 	inBothLanguages(t, func(t *testing.T, b *browser) {
 		n := startNode(t, t.TempDir())
 		b.failing.Store(true)
-		password := regexp.MustCompile(`password (\w+)`).FindStringSubmatch(n.ctl("user", "add", "boss", "--role", "admin"))[1]
+		password := n.addAdmin("boss")
 		b.open(n.console() + "/policy/edit")
 		b.logIn("boss", password)
 		b.appendToPolicy("# unsaved")
@@ -112,11 +112,13 @@ func TestPreferencesAndLoginsLoseNothing(t *testing.T) {
 		b.follow("main button", b.say("Add the user", "添加用户"))
 		b.see(".verdict", "otp")
 		secret := b.secret()
-		b.switchLanguage()
+		b.fill("#lang", "\r")
+		b.see("#postponed", "")
 		b.see(".secret", secret)
+		b.chinese = !b.chinese
 		b.reload()
-		b.see(".secret", secret)
-		b.see("h1", b.say("The user is added", "已添加"))
+		b.seeDone()
+		b.see(".verdict", b.say("shown only once", "只显示一次"))
 
 		const chosen = "tea at half past nine"
 		b.open(n.console() + "/password")
@@ -161,7 +163,7 @@ func TestBackAndReloadShowResultsAgain(t *testing.T) {
 		b.follow("main button.go", "")
 		b.follow("#preview button", "")
 		b.back()
-		b.see("#preview", "hello")
+		b.seeDone()
 
 		b.search(customerPhone[7:])
 		await(t, func() error {
@@ -179,6 +181,6 @@ func TestBackAndReloadShowResultsAgain(t *testing.T) {
 		b.open(n.console() + "/templates/SMS_100000004/remove")
 		b.follow("main form button", "")
 		b.reload()
-		b.see("#verdict.ok", "SMS_100000004")
+		b.seeDone()
 	})
 }

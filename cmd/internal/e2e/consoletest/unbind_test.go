@@ -19,7 +19,7 @@ func TestOperatorDisconnectsAnAccount(t *testing.T) {
 			b.see("details[open] form", b.say("can bind again", "可以重新连接"))
 			b.inspect()
 			b.follow("main button", b.say("Disconnect test", "断开 test 的连接"))
-			b.see("[role=status]", b.say("Disconnecting 1 session", "1 个会话"))
+			b.see("[role=status]", b.say("1 session of", "1 个会话"))
 			for h, _ := client.Next(); h.ID != smpp.UnbindID; { // A slow test gets enquire_link first.
 				h, _ = client.Next()
 			}

@@ -10,7 +10,7 @@ import (
 func (c *Console) addAssets() {
 	c.assets = map[string]string{
 		"css": c.addAsset("console.css", "text/css; charset=utf-8", joinFiles("static/console.css")),
-		"js":  c.addAsset("console.js", "text/javascript; charset=utf-8", joinFiles("static/console.js", "static/preferences.js", "static/editor.js", "static/move.js")),
+		"js":  c.addAsset("console.js", "text/javascript; charset=utf-8", joinFiles("static/console.js", "static/preferences.js", "static/draft.js", "static/editor.js", "static/move.js")),
 		"svg": c.addAsset("icon.svg", "image/svg+xml", joinFiles("static/icon.svg")),
 	}
 }

@@ -16,7 +16,10 @@ import (
 	"smppbridge/cmd/internal/wording"
 )
 
-const auditRows = 100
+const (
+	auditRows    = 100
+	maxEditDelay = 10 * time.Second // from an entry to the policy version that it has made
+)
 
 type auditView struct {
 	Since, By string
@@ -27,6 +30,9 @@ type auditView struct {
 	Older   uint64
 	Warning string
 	Fault   formFault
+
+	Versions    map[uint64]uint64     // the policy version that an entry has made, by its Seq
+	policyEdits []adminapi.AuditEntry // of all pages, oldest first
 }
 
 // auditPage shows the audit log and handles its filter form. The form uses POST, so that no
@@ -52,6 +58,10 @@ func auditPage(r *request) error {
 		view.Warning, after = part.Warning, part.Next
 	}
 	slices.Reverse(view.Entries)
+	if len(view.policyEdits) > 0 {
+		history, _ := adminapi.ListPolicyVersions.Call(r.Context(), r, adminapi.Empty{}, nil) // The log is of use without it.
+		view.Versions = versionsMadeBy(view.policyEdits, history.Versions)
+	}
 	return r.render(page{Template: "audit.html", Title: r.t("nav.audit"), View: view})
 }
 
@@ -64,6 +74,9 @@ func (v *auditView) add(entries []adminapi.AuditEntry, below uint64) {
 			v.Total++
 		}
 		v.Entries = adminapi.WithoutAttempt(v.Entries, e)
+		if isPolicyEdit(e) {
+			v.policyEdits = append(adminapi.WithoutAttempt(v.policyEdits, e), e)
+		}
 		if below == 0 || e.Seq < below {
 			v.Entries = append(v.Entries, e)
 		}
@@ -72,6 +85,29 @@ func (v *auditView) add(entries []adminapi.AuditEntry, below uint64) {
 		v.Entries = v.Entries[extra:]
 		v.Older = v.Entries[0].Seq
 	}
+}
+
+func isPolicyEdit(e adminapi.AuditEntry) bool {
+	op := adminapi.SpecOf(strings.Replace(e.Action, " ", " "+adminapi.Prefix, 1))
+	return op == adminapi.ApplyPolicy.Spec || op.Out == adminapi.EditPolicy.Out
+}
+
+// versionsMadeBy returns the policy version of each entry that has made one, by its Seq. An entry is
+// written before its change, so a version belongs to its author's last entry before it. The entries
+// come oldest first, and the versions newest first.
+func versionsMadeBy(edits []adminapi.AuditEntry, versions []adminapi.PolicyVersion) map[uint64]uint64 {
+	made := map[uint64]uint64{}
+	for _, v := range versions {
+		for _, e := range slices.Backward(edits) {
+			delay := v.At.Sub(e.At)
+			isJustBefore := 0 <= delay && delay < maxEditDelay
+			if isJustBefore && e.By == v.By && e.Failed == "" && made[e.Seq] == 0 {
+				made[e.Seq] = v.Version
+				break
+			}
+		}
+	}
+	return made
 }
 
 // auditParameter matches the first parameter of a target, and captures its name and value. Package
@@ -90,14 +126,25 @@ func auditDetails(l *wording.Language, e adminapi.AuditEntry) string {
 			return e.ReadableTarget()
 		}
 		if describesAction(e.Action, match[1]) {
-			// Some flags have a description, because "password=true" would look like a credential.
-			pair := match[1] + "=" + match[2]
-			shown.WriteString(l.Word("audit.flag."+pair, pair) + " ")
+			shown.WriteString(describeParameter(l, match[1], match[2]) + " ")
 		}
 		rest = rest[len(match[0]):]
 	}
 	e.Target = strings.TrimSuffix(shown.String(), " ")
 	return e.ReadableTarget()
+}
+
+// describeParameter has words for the parameters that only the admin API's users know, and for flags
+// such as "password=true", which would look like a credential.
+func describeParameter(l *wording.Language, name, value string) string {
+	switch name {
+	case "same_phone":
+		return l.Text("audit.detail.same_phone", value)
+	case "needs":
+		return l.Text("audit.detail.needs", l.Word("role."+value, value))
+	}
+	pair := name + "=" + value
+	return l.Word("audit.flag."+pair, pair)
 }
 
 // describesAction reports whether a parameter helps a reader to see what was done.

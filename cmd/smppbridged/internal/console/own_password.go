@@ -47,7 +47,7 @@ func changeOwnPassword(r *request) error {
 		return refuse(http.StatusForbidden, "old", r.t("own_password.wrong"))
 	case status == http.StatusBadRequest:
 		return refuse(status, "new", err.Error())
-	case status >= http.StatusInternalServerError:
+	case r.faultOf(err).isUncertain():
 		return refuse(status, "", r.t("own_password.uncertain")+"\n"+err.Error())
 	default:
 		return refuse(status, "", err.Error())

@@ -1,9 +1,12 @@
 package console
 
 import (
+	"fmt"
 	"net/http"
 	"strconv"
 	"strings"
+
+	"smppbridge/configs/textfile"
 )
 
 // A panel is a form that asks the user to confirm a change. The caller must translate its
@@ -31,10 +34,19 @@ type panel struct {
 // confirmedCount returns the Count of the submitted panel. It fails unless the user has typed
 // that number.
 func (r *request) confirmedCount() (int64, error) {
-	typed := strings.ReplaceAll(strings.TrimSpace(r.PostFormValue("confirm")), ",", "")
+	typed := strings.ReplaceAll(strings.TrimSpace(textfile.Fold(r.PostFormValue("confirm"))), ",", "")
 	count, err := strconv.ParseInt(typed, 10, 64)
 	if err != nil || count <= 0 || typed != r.PostFormValue("count") {
 		return 0, r.refuse(http.StatusBadRequest, "panel.mismatch")
 	}
 	return count, nil
+}
+
+// countPattern returns the HTML pattern for a typed count. It allows full-width digits, as confirmedCount does.
+func countPattern(count any) string {
+	var digits []string
+	for _, digit := range fmt.Sprint(count) {
+		digits = append(digits, fmt.Sprintf("[%c%c]", digit, digit-'0'+'０'))
+	}
+	return `\s*` + strings.Join(digits, "[,，]?") + `\s*`
 }

@@ -29,6 +29,14 @@ type period struct {
 	Others        url.Values // the other parameters of the page
 }
 
+// A datesError refuses the dates of a period. Its error page has the control, with the typed dates.
+type datesError struct {
+	error
+	period period
+}
+
+func (e *datesError) Unwrap() error { return e.error }
+
 // A choice is a link that sets one parameter of the page.
 type choice struct {
 	Label, URL string
@@ -48,6 +56,7 @@ func (r *request) periodUntil(fallback string, now time.Time) (p period, err err
 	} else if p.Name == "" {
 		p.Name = fallback
 	}
+	p.addChoices(r)
 	today := journal.DayOf(now).Start().In(configs.ChinaTime)
 	month := today.AddDate(0, 0, 1-today.Day())
 	switch p.Before, p.Title = now, r.t("period."+p.Name); p.Name {
@@ -69,7 +78,8 @@ func (r *request) periodUntil(fallback string, now time.Time) (p period, err err
 			last = today
 		}
 		if first.IsZero() || first.After(last) || !first.AddDate(0, 0, maxPeriodDays).After(last) {
-			return p, r.refuse(http.StatusBadRequest, "period.bad_dates", maxPeriodDays)
+			p.From, p.To = query.Get("from"), query.Get("to")
+			return p, &datesError{r.refuse(http.StatusBadRequest, "period.bad_dates", maxPeriodDays), p}
 		}
 		if p.Since = first; last.Before(today) {
 			p.Before = last.AddDate(0, 0, 1)
@@ -79,6 +89,11 @@ func (r *request) periodUntil(fallback string, now time.Time) (p period, err err
 		return p, r.refuse(http.StatusBadRequest, "error.form")
 	}
 	p.From, p.To = wording.FormatTime(p.Since, time.DateOnly), lastDay(p.Before)
+	return p, nil
+}
+
+func (p *period) addChoices(r *request) {
+	query := r.URL.Query()
 	p.Others = url.Values{}
 	for _, name := range []string{"by", "account", "template", "updates"} {
 		if query.Has(name) {
@@ -88,7 +103,6 @@ func (r *request) periodUntil(fallback string, now time.Time) (p period, err err
 	for _, name := range []string{periodHour, "today", "yesterday", "week", periodMonth, "last_month"} {
 		p.Choices = append(p.Choices, choice{r.t("period." + name), linkWith(p.Others, "period", name), name == p.Name})
 	}
-	return p, nil
 }
 
 // parseDate returns the fallback for an empty text, and the zero time for an invalid one.

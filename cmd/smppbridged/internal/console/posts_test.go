@@ -9,7 +9,7 @@ import (
 func TestRecentPostsAreLimited(t *testing.T) {
 	var posts recentPosts
 	defer posts.forget(func(*post) bool { return true })
-	isKept := func(p *post) bool { return posts.find(p.owner, p.token) != nil }
+	isKept := func(p *post) bool { return posts.find(p.owner, postPrefix+p.token) != nil }
 	first, last := &post{}, &post{}
 	posts.add(first)
 	for range maxPosts - 1 {
@@ -32,7 +32,7 @@ func TestPostHoldsNoMoreThanItCounts(t *testing.T) {
 	defer posts.forget(func(*post) bool { return true })
 	request := strings.Repeat("x", 1000)
 	refusal := &statusError{Text: "no", Body: []byte(request)}
-	p := &post{target: request[:1], from: request[:1], form: request[:1], changes: []changeResult{{err: refusal}}}
+	p := &post{target: request[:1], from: request[:1], form: request[:1], result: changeResult{err: refusal}}
 	posts.add(p)
 	for _, field := range []string{p.target, p.from, p.form} {
 		if unsafe.StringData(field) == unsafe.StringData(request) {

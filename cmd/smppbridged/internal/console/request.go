@@ -33,9 +33,9 @@ type request struct {
 	caller  access.Caller
 	now     time.Time // time of the request, in UTC+8
 
-	isAdmitted bool           // the user may open the page, and its form has been read
-	replayed   *post          // nil unless the request shows the response to an earlier form again
-	changes    []changeResult // of the changes that the request has asked for so far
+	isAdmitted bool  // the user may open the page, and its form has been read
+	replayed   *post // nil unless the request shows the response to an earlier form again
+	result     changeResult
 }
 
 // t translates a key into the language of the user.
@@ -112,10 +112,16 @@ func (r *request) exchange(ctx context.Context, method, path string, body io.Rea
 }
 
 func (r *request) apiRefusal(status int, body []byte) error {
-	var refusal adminapi.TranslatedError
+	var refusal struct {
+		adminapi.TranslatedError
+		Cause string `json:"cause"`
+	}
 	// Some error bodies are not JSON, such as the 404 of http.ServeMux. For those, the error
 	// text is the name of the HTTP status.
 	_ = json.Unmarshal(body, &refusal)
+	if refusal.Cause == adminapi.CauseNoQuorum {
+		return &statusError{status, r.t("edit.no_quorum"), body}
+	}
 	if refusal.Translation != "" {
 		return &statusError{status, refusal.Translation, body}
 	}

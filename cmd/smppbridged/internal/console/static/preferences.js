@@ -29,16 +29,21 @@ function fieldsOf(page) {
   return fields;
 }
 
-function secretsOf(page) {
-  return Array.from(page.querySelectorAll('.secret'), secret => secret.textContent).join(' ');
+function hasInput() {
+  return Array.from(fieldsOf(document).values()).some(holdsInput);
+}
+
+// isResult reports whether the page is the response to a successful change. The node shows that only once.
+function isResult() {
+  return 'done' in document.body.dataset && 'address' in document.body.dataset;
 }
 
 // adoptTranslation shows a fresh copy of the page with the user's input. It returns false, and changes
-// nothing, if the copy has no place for some input or lacks a secret.
+// nothing, if the copy has no place for some input, or would replace a result.
 function adoptTranslation(fresh) {
   const fields = Array.from(fieldsOf(document)), twins = fieldsOf(fresh);
   const losesInput = fields.some(([key, field]) => holdsInput(field) && !twins.has(key));
-  if (losesInput || secretsOf(fresh) !== secretsOf(document)) return false;
+  if (losesInput || isResult()) return false;
   copyOpenState(document, fresh);
   document.documentElement.lang = fresh.documentElement.lang;
   document.title = fresh.title;
@@ -71,8 +76,13 @@ async function changeInPlace({form, name, value}) {
 
 document.addEventListener('click', event => {
   const button = event.target.closest('.prefs button[name]');
-  const mayLose = button && (secretsOf(document) !== '' || Array.from(fieldsOf(document).values()).some(holdsInput));
+  const mayLose = button && (isResult() || hasInput());
   if (!mayLose) return;
   event.preventDefault();
   changeInPlace(button);
+});
+
+// After Back, a browser can show the response to a form from its memory, without asking what is true by now.
+window.addEventListener('pageshow', ({persisted}) => {
+  if (persisted && location.pathname.startsWith('/forms/') && !hasInput()) location.reload();
 });

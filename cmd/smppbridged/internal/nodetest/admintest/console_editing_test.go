@@ -14,12 +14,6 @@ import (
 	. "smppbridge/cmd/smppbridged/internal/nodetest"
 )
 
-// again returns the URL that a browser's Back and Reload request for the response to a form.
-func again(p BrowsedPage) string {
-	p.T.Helper()
-	return p.Submatch(`data-address="(.*?)"`)
-}
-
 func inChinese(c UserClient) UserClient { return c.With("Accept-Language", "zh") }
 
 var (
@@ -212,28 +206,23 @@ func TestResponseToAFormCanBeShownAgain(t *testing.T) {
 		s, guest, boss := startWithAdminLogin(t)
 		added := boss.Browse(200, "/users/new", "name", "阿依古丽·买买提", "role", "admin")
 		password := added.Submatch(shownPassword)
-		added.Submit(303, "中文").LeadsTo(again(added))
-		inChinese(boss).Browse(200, again(added)).Shows("已添加", password)
+		added.Submit(303, "中文").LeadsTo(added.Address())
+		inChinese(boss).Browse(200, added.Address()).Shows("添加用户", "!"+password)
 		other := logInToConsole(guest, "阿依古丽·买买提", password)
-		other.Browse(410, again(added)).Shows("!" + password)
+		other.Browse(410, added.Address())
 
-		RootOf(s).Expect(200, `POST /v1/accounts/otp/settings {"settings":{"webhook":"http://127.0.0.1:1/","bind.types":"http"}}`)
-		key := other.Browse(200, "/accounts/otp/key", "", "")
-		Want(t, "key after a reload", other.Browse(200, again(key)).Submatch(shownPassword), key.Submatch(shownPassword))
-
-		// A replay reads current data, and repeats no change.
-		search := boss.Browse(200, "/messages", "q", Phone)
-		blocked := search.Submit(200, "Block ")
-		boss.Browse(200, again(search)).Submit(200, "Unblock ")
-		boss.Browse(200, again(blocked)).Shows("is blocked")
-		boss.Browse(200, again(search)).Shows("Block this number")
+		// A replay reads current data.
+		search := other.Browse(200, "/messages", "q", Phone)
+		search.Submit(200, "Block ")
+		other.Browse(200, search.Address()).Submit(200, "Unblock ")
+		other.Browse(200, search.Address()).Shows("Block this number")
 		boss.Browse(200, "/audit?since=1h").Shows("Block a number", "Unblock a number", "!Change the blocklist")
 
 		boss.Browse(303, "/logout", "", "")
 		password = RootOf(s).Expect(200, `POST /v1/users/boss {"password":true}`).Field("secret")
-		logInToConsole(guest, "boss", password).Browse(410, again(added))
+		logInToConsole(guest, "boss", password).Browse(410, added.Address())
 		time.Sleep(time.Hour)
-		other.Browse(410, again(key))
+		other.Browse(410, search.Address())
 	})
 }
 
@@ -246,20 +235,18 @@ func TestResponseToAFormBelongsToItsLogin(t *testing.T) {
 		first, second := logInToConsole(guest, "duty", password), logInToConsole(guest, "duty", password)
 		added := first.Browse(200, "/users/new", "name", "li", "role", "admin")
 		search := first.Browse(200, "/messages", "q", Phone)
-		second.Browse(410, again(added))
-		second.Browse(410, again(search))
+		second.Browse(410, added.Address())
+		second.Browse(410, search.Address())
 		second.Browse(303, "/logout", "", "")
-		first.Browse(200, again(added)).Shows(added.Submatch(shownPassword))
+		first.Browse(200, added.Address()).Shows("Done at")
 
-		review := first.Browse(200, "/policy/edit").Submit(200, "Review the changes", "document", string(s.Store.Policy().Doc)+"# mine\n")
 		root.Expect(200, `POST /v1/users/duty {"role":"operate"}`)
-		first.Browse(410, again(search))
+		first.Browse(410, search.Address())
 
 		// A new password ends the login without a logout.
 		password = root.Expect(200, `POST /v1/users/duty {"role":"admin","password":true}`).Field("secret")
 		next := logInToConsole(guest, "duty", password)
-		next.Browse(410, again(added))
-		next.Browse(200, again(review)).Shows("# mine")
+		next.Browse(410, added.Address())
 	})
 }
 
