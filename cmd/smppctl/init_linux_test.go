@@ -231,6 +231,13 @@ func TestFirstLogin(t *testing.T) {
 		}
 		n.run(open[1] + " --dry-run")
 		wantParts(t, fmt.Sprint(runCommand(t, "", "notify", "test", "--http", socket)), ": smppctl notify set --config "+config)
+
+		token := n.run("user add dept --role view --account web --token")
+		n.check(os.WriteFile(dir+"/dept.token", []byte(token), 0o600))
+		findings, err := runCommand(t, "", "doctor", "--offline", "--timeout", "1m", "--token-file", dir+"/dept.token", config)
+		if err != nil {
+			t.Errorf("doctor with a limited token: error = %v, output:\n%s", err, findings)
+		}
 	})
 	n.check(os.RemoveAll(dir + "/data"))
 	whileRunning("", "has run before", func() {
