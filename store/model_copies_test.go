@@ -14,11 +14,13 @@ func (m *model) acceptCopy(c *Accept, s Submission) AcceptItem {
 	return item
 }
 
+func isAdopted(x *modelMessage) bool { return x.Origin.Session+x.Origin.Mark != 0 }
+
 // freeOriginal runs when x has ended.
 func (m *model) freeOriginal(x *modelMessage) {
 	original := m.messages[x.Resends]
 	isStopped := x.Ending == EndDeleted && x.Err == errcode.None
-	if original != nil && isStopped && original.LateReportAt == 0 && m.meets("a stopped copy") {
+	if original != nil && isStopped && !isAdopted(x) && original.LateReportAt == 0 && m.meets("a stopped copy") {
 		original.Resent = false
 	}
 }
@@ -34,10 +36,14 @@ func (m *model) reportLate(x *modelMessage, reported Ending) {
 
 func (m *model) adopt(n Number, duplicate *Message) {
 	x := m.messages[n]
-	if x == nil || x.Resends == 0 || x.Wants != 0 || !m.meets("the duplicate of a copy") {
+	if x == nil || x.Resends == 0 || isAdopted(x) || duplicate.Resends != 0 || !m.meets("the duplicate of a copy") {
 		return
 	}
-	x.Wants, x.Origin, x.Echo = duplicate.Wants, duplicate.Origin, duplicate.Echo
+	x.Wants |= duplicate.Wants
+	x.Origin, x.Echo = duplicate.Origin, duplicate.Echo
+	if x.Origin.Session == 0 {
+		x.Origin.Mark = 1
+	}
 	if x.State == StateFinal && x.Receipt == 0 && x.wanted(x.Ending) {
 		m.seqs++
 		m.outbox[m.seqs] = n
@@ -74,12 +80,13 @@ func (d *driver) aboutCopies() Command {
 		if copied.Digest != [16]byte{} {
 			m.Account, m.Digest, m.DedupeFor = copied.Account, copied.Digest, copied.DedupeFor
 		}
-		m.Wants, m.Echo, m.Origin.Session = Wants(d.pick(4)), "own", 7
+		m.Wants, m.Echo = Wants(d.pick(4)), "own"
+		m.Origin.Session, m.Origin.Mark = uint64(d.pick(2)), 0 // over HTTP or SMPP
 		return d.acceptAlone(m)
 	}
 	m := message(d.account())
 	m.Resends, _, _ = d.find(func(_ *Message, s *Status) bool { return s.State == StateFinal && (!s.Resent || d.chance(10)) })
-	m.Wants, m.Origin.Session = 0, 0
+	m.Wants, m.Origin.Session, m.Origin.Mark = 0, 0, 0
 	m.Digest, m.DedupeFor = [16]byte{8: byte(1 + d.pick(200))}, 60_000
 	return d.acceptAlone(m)
 }
