@@ -19,7 +19,7 @@ func isAdopted(x *modelMessage) bool { return x.Origin.Session+x.Origin.Mark != 
 // freeOriginal runs when x has ended.
 func (m *model) freeOriginal(x *modelMessage) {
 	original := m.messages[x.Resends]
-	isStopped := x.Ending == EndDeleted && x.Err == errcode.None
+	isStopped := x.Ending == EndDeleted && x.Err == errcode.None && x.Earlier == 0
 	if original != nil && isStopped && !isAdopted(x) && original.LateReportAt == 0 && m.meets("a stopped copy") {
 		original.Resent = false
 	}

@@ -171,6 +171,10 @@ func (m *model) found(it FoundItem) int {
 	case it.Retry:
 		m.refundCharge(x.Attempt, it.Number)
 		m.unsent(it.Number)
+		wasInRefusedBatch := x.Alone && len(m.attempts[x.Attempt].members) > 1
+		if m.version >= RepeatVersion && !wasInRefusedBatch && !x.Held {
+			x.Earlier = x.Attempt
+		}
 		m.set(it.Number, StateRetry, m.sendAction(&x.Message), m.unlessExpired(it.Number, it.DueAt))
 	default:
 		m.set(it.Number, StateUncertain, ActionResolve, it.DueAt)
