@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"smppbridge/bridge/httpapi/openapitest"
 	"smppbridge/cmd/internal/adminapi"
@@ -170,6 +171,9 @@ func TestEveryAdminOperationRequiresItsRoleAndIsAudited(t *testing.T) {
 			s.expectRefusals(call)
 			if call.status == refusalsOnly {
 				continue
+			}
+			if strings.Contains(call.request, "/blocks") {
+				time.Sleep(time.Minute) // A user's searches by phone share one entry per minute.
 			}
 			AwaitForks() // The undrain opens the ports again.
 			known := len(s.auditEntries())
