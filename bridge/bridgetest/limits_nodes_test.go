@@ -92,7 +92,7 @@ func (s *storm) trouble() {
 		})
 	case 7:
 		s.lead(nil)
-		pass(300 * time.Millisecond)
+		pass(50 * time.Millisecond) // A longer election would be credited to the rate; see stall_test.go.
 		s.lead(s.members[(s.turn/8)%3])
 	}
 }

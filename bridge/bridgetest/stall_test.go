@@ -85,16 +85,34 @@ func TestStallThrottlesNoClientThatKeepsItsRate(t *testing.T) {
 	}
 }
 
-// A dead leader is replaced in less time than a slow commit needs to count as a stall.
-func TestShortElectionThrottlesNoClientThatKeepsItsRate(t *testing.T) {
+// inShortElection replaces the leader during the test's first second. Like a dead leader's replacement,
+// that takes less time than a slow commit needs to count as a stall.
+func inShortElection(t *testing.T, test func(*testing.T, *stallScene)) {
+	t.Helper()
 	inFleet(t, 3, func(t *testing.T, f *fleet) {
 		f.putPolicy(strings.Replace(promisePolicy, "system_id: any,", "system_id: any, session: {window: 1000}, rate: 50, burst: 5,", 1))
 		pass(time.Second)
 		s := &stallScene{rig: f.at(2).rig, client: f.at(2).bind("any", smpp.Transmitter)}
 		time.AfterFunc(510*time.Millisecond, func() { f.lead(nil) })
 		time.AfterFunc(810*time.Millisecond, func() { f.lead(f.at(3)) })
+		test(t, s)
+	})
+}
+
+func TestShortElectionThrottlesNoClientThatKeepsItsRate(t *testing.T) {
+	inShortElection(t, func(t *testing.T, s *stallScene) {
 		s.submitFor(3*time.Second, 25*time.Millisecond, 1)
 		wantValue(t, "accepted", s.accepted, s.sent)
+	})
+}
+
+func TestShortElectionAdmitsLittleMoreOfAFlood(t *testing.T) {
+	inShortElection(t, func(t *testing.T, s *stallScene) {
+		s.submitFor(3*time.Second, 25*time.Millisecond, 5)
+		const rate, burst = 50, 5
+		if most := 3*rate + 3*burst; s.accepted > most {
+			t.Errorf("%d accepted in 3 s, want at most %d", s.accepted, most)
+		}
 	})
 }
 
