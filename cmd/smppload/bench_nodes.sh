@@ -194,7 +194,6 @@ absence() {
 # failovers measures how long the followers accept nothing after the leader exits or freezes. Their ESMEs must
 # see no error.
 failovers() {
-	local -A signals=([killed]=KILL [frozen]=STOP [stopped]=TERM)
 	local name failed n
 	start_cluster
 	for name in killed frozen stopped; do
@@ -205,9 +204,13 @@ failovers() {
 			begin_load --binds 4 --rate 200 --duration 8s
 			sleep 2
 			failed=$leader
-			kill "-${signals[$name]}" "${pids[$failed]}"
+			case $name in
+			killed) end_member "$failed" KILL ;;
+			frozen) kill -STOP "${pids[$failed]}" ;;
+			stopped) end_member "$failed" TERM ;;
+			esac
 			end_load "$name"
-			end_member "$failed" KILL
+			[ "$name" != frozen ] || end_member "$failed" KILL
 			grep -q "\"ok\": $(sed -n 's/^ *"submitted": \([0-9]*\),*$/\1/p' "$work/run.json"),\$" "$work/run.json" ||
 				fail "$name: an ESME of another node saw an error"
 			start_member "$failed"
