@@ -30,7 +30,8 @@ var (
 // fallback template, can the whole text become the value of a template with words.
 func (p *plannedMessage) isBareCode() bool {
 	a, t, m := p.routes.Account, p.template, &p.Message
-	looksLikeCode := codeWithLabels.MatchString(m.Text) && codeParam.MatchString(m.Params)
+	text, _ := a.TextOf(m) // A planned message has been decoded.
+	looksLikeCode := codeWithLabels.MatchString(text) && codeParam.MatchString(m.Params)
 	if !looksLikeCode || t.Code == a.FallbackTemplate || !hasWords(t.Text) {
 		return false
 	}
@@ -38,7 +39,7 @@ func (p *plannedMessage) isBareCode() bool {
 	if !strings.ContainsFunc(value, unicode.IsDigit) && !takesLetterCodes(t) {
 		return false // It may be a word, such as DOWN.
 	}
-	whole, err := a.TemplateSet.Fill(t.Code, m.Text, template.Options{Sign: m.SignName})
+	whole, err := a.TemplateSet.Fill(t.Code, text, template.Options{Sign: m.SignName})
 	return err == nil && whole.Params == m.Params && whole.SignName == m.SignName
 }
 
