@@ -38,6 +38,12 @@ func (b *browser) checkForm() {
 	}
 }
 
+// chooseSignature completes a new account. The form proposes no signature, because other accounts have both.
+func (b *browser) chooseSignature() {
+	b.t.Helper()
+	eval[string](b, `document.querySelector('[name="set.sign_name"]').value = '阿里云测试'`)
+}
+
 func (b *browser) tick(selector string) {
 	b.t.Helper()
 	b.fill(selector, " ")
@@ -100,6 +106,7 @@ func TestOperatorAddsAnAccountAndChangesItsPassword(t *testing.T) {
 		b.fits()
 		b.follow("main a", b.say("Add…", "添加…"))
 		b.fill("[name=account]", "crm")
+		b.chooseSignature()
 		b.fill(`[name="set.bind.from"]`, "localhost")
 		add := b.say("Add the account", "添加账号")
 		b.follow("main button", add)

@@ -64,6 +64,7 @@ func TestGalleryOfChanges(t *testing.T) {
 		n := nodes[0]
 		b.open(n.console() + "/accounts/new/form")
 		b.fill("[name=account]", "901234")
+		b.chooseSignature()
 		b.tick("[value=cmpp]")
 		b.follow("main button", "")
 		b.inspect()

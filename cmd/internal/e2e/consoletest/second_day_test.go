@@ -11,6 +11,7 @@ func TestOperatorKeepsAPasswordAndRemovesTheAccount(t *testing.T) {
 	withANode(t, func(t *testing.T, b *browser, n *node) {
 		b.open(n.console() + "/accounts/new/form")
 		b.fill("[name=account]", "lis")
+		b.chooseSignature()
 		b.fill("[name=password]", "lis2009")
 		b.follow("main button", b.say("Add the account", "添加账号"))
 		must(t, n.client("lis", "lis2009", "13800138001").Run())

@@ -36,7 +36,6 @@ func TestAlarmLeadsToATemplateReplacement(t *testing.T) {
 	b.see(".head", "由 "+successor+" 接替")
 	b.inspect()
 	b.follow("main button", "确认更换")
-	b.reload()
 	b.see("h1", successor)
 
 	if got := h.delivered(waiting); got != waiting {
