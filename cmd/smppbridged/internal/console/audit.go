@@ -18,7 +18,7 @@ import (
 
 const (
 	auditRows    = 100
-	maxEditDelay = 10 * time.Second // from an entry to the policy version that it has made
+	maxEditDelay = 10 * time.Second // between an entry and the policy version that it has made
 )
 
 type auditView struct {
@@ -93,18 +93,22 @@ func isPolicyEdit(e adminapi.AuditEntry) bool {
 }
 
 // versionsMadeBy returns the policy version of each entry that has made one, by its Seq. An entry is
-// written before its change, so a version belongs to its author's last entry before it. The entries
-// come oldest first, and the versions newest first.
+// written just before its change, but its node's clock can be ahead of the leader's. A version thus
+// belongs to its author's nearest entry. The entries come oldest first, and the versions newest first.
 func versionsMadeBy(edits []adminapi.AuditEntry, versions []adminapi.PolicyVersion) map[uint64]uint64 {
 	made := map[uint64]uint64{}
 	for _, v := range versions {
+		var nearest uint64
+		least := maxEditDelay
 		for _, e := range slices.Backward(edits) {
-			delay := v.At.Sub(e.At)
-			isJustBefore := 0 <= delay && delay < maxEditDelay
-			if isJustBefore && e.By == v.By && e.Failed == "" && made[e.Seq] == 0 {
-				made[e.Seq] = v.Version
-				break
+			isCandidate := e.By == v.By && e.Failed == "" && made[e.Seq] == 0
+			if delay := v.At.Sub(e.At).Abs(); isCandidate && delay < least {
+				nearest = e.Seq
+				least = delay
 			}
+		}
+		if nearest != 0 {
+			made[nearest] = v.Version
 		}
 	}
 	return made

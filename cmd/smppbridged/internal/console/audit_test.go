@@ -1,7 +1,9 @@
 package console
 
 import (
+	"maps"
 	"testing"
+	"time"
 
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/wording"
@@ -47,6 +49,24 @@ func TestAuditDetailsKeepWhatMayMatter(t *testing.T) {
 	} {
 		if got := auditDetails(wording.Languages()["en"], e); got != e.Target {
 			t.Errorf("%s: details = %q, want %q", name, got, e.Target)
+		}
+	}
+}
+
+// An entry has the time of its node, and a version has that of the leader.
+func TestPolicyVersionsFindTheirEntriesDespiteClockSkew(t *testing.T) {
+	at := func(ms int) time.Time { return time.UnixMilli(int64(100_000 + ms)) }
+	versions := []adminapi.PolicyVersion{{Version: 4, By: "li", At: at(60_000)}, {Version: 3, By: "li", At: at(6020)}, {Version: 2, By: "li", At: at(20)}}
+	for _, skew := range []int{0, 500, -500} {
+		edits := []adminapi.AuditEntry{
+			{Seq: 1, By: "li", At: at(skew)},
+			{Seq: 2, By: "wang", At: at(skew + 10)},
+			{Seq: 3, By: "li", At: at(skew + 3000)}, // changes nothing
+			{Seq: 4, By: "li", At: at(skew + 6000)},
+			{Seq: 5, By: "li", At: at(skew + 6010), Failed: "409 Conflict"},
+		}
+		if got, want := versionsMadeBy(edits, versions), (map[uint64]uint64{1: 2, 4: 3}); !maps.Equal(got, want) {
+			t.Errorf("versions with a skew of %d ms = %v, want %v", skew, got, want)
 		}
 	}
 }
