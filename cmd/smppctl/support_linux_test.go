@@ -95,7 +95,7 @@ func TestFindShowsALaterSubmitToAMistypedNumber(t *testing.T) {
 		t.Fatal("a number with 10 digits was accepted")
 	}
 	n.eventually("find --refused --phone 13800130010", "number_not_allowed")
-	wantParts(t, n.runWithNotes("where 1 --text"), "refused a later message")
+	wantParts(t, n.runWithNotes("where 1 --text"), "refused a message to a similar number")
 	out := n.runWithNotes("find --phone 13800130010 --unmasked --lang zh")
 	if wantParts(t, out, "号码可能有误", "发往 1380013010 的短信"); strings.Contains(out, "smppctl where") {
 		t.Errorf("output = %q; want no hint about the older message", out)
