@@ -71,6 +71,9 @@ func TestAckOrReceipt(t *testing.T) {
 	for _, ahead := range []time.Duration{-1200 * time.Millisecond, 0, 1200 * time.Millisecond} {
 		t.Run(fmt.Sprint("ahead ", ahead), func(t *testing.T) {
 			inRig(t, func(t *testing.T, r *rig) {
+				// Batches would leave so few calls that none might be rejected in time.
+				r.putPolicy(replaceOne(t, promisePolicy, "validity: 24h,", "validity: 24h, batch: 1,"))
+				pass(time.Second)
 				seed := rand.Uint64()
 				t.Logf("seed %d", seed)
 				// Retries are disabled when the node's clock is ahead. The node would otherwise
