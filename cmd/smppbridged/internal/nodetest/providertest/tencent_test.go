@@ -2,6 +2,7 @@ package providertest
 
 import (
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"strings"
@@ -49,13 +50,16 @@ func startTencentSystem(t *testing.T, edits ...string) (*System, *tencentsim.Ser
 
 	file := filepath.Join(t.TempDir(), "tencent.key")
 	Write(t, file, "sim-key\n"+SimSecret+"\n")
-	keys, err := nodefiles.TencentKeys(map[string]configs.Credential{"tencent": {Source: configs.SourceTencent, File: file}})
+	credentials := map[string]configs.Credential{"tencent": {Source: configs.SourceTencent, File: file}}
+	keys, err := nodefiles.TencentKeys(credentials)
 	if err != nil {
 		t.Fatal(err)
 	}
 	edits = append(edits, "TENCENT", addr, "HASH", HashOf(t, Password))
 	return StartSystem(t, func(o *node.Options) {
 		o.TencentKeys, o.Policy = keys, []byte(strings.NewReplacer(edits...).Replace(tencentPolicy))
+		maps.Copy(credentials, o.Node.Credentials)
+		o.Node.Credentials = credentials // A change of the policy checks them.
 	}), sim
 }
 
