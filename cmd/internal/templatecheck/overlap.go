@@ -34,12 +34,7 @@ func ByDestination(p *configs.Policy, overlaps []template.Overlap) (list []templ
 
 // Hidden returns the pairs of a valid policy in which the given template hides another or is hidden.
 func Hidden(p *configs.Policy, code string) (list []adminapi.HiddenTemplate) {
-	set, err := compile(p, withFixedTextOf(p, code)...)
-	if err != nil {
-		return nil
-	}
-	overlaps, _ := set.Overlaps(func(a, b string) bool { return a == code || b == code })
-	for _, o := range ByDestination(p, overlaps) {
+	for _, o := range overlapsOf(p, code) {
 		if !o.Hidden {
 			continue
 		}
@@ -50,8 +45,19 @@ func Hidden(p *configs.Policy, code string) (list []adminapi.HiddenTemplate) {
 	return list
 }
 
+// overlapsOf returns the overlaps of a template with those of the same fixed text.
+func overlapsOf(p *configs.Policy, code string) []template.Overlap {
+	set, err := compile(p, withFixedTextOf(p, code)...)
+	if err != nil {
+		return nil
+	}
+	overlaps, _ := set.Overlaps(func(a, b string) bool { return a == code || b == code })
+	return ByDestination(p, overlaps)
+}
+
 // Takeover finds a change after which an account's texts no longer reach the template code, although
 // it stays, because the account gains the template by, with the same wording. Otherwise it returns "".
+// Stricter variables are no excuse, because the usual values fit them too.
 func Takeover(old, next *configs.Policy) (code, by string) {
 	before, after := byWording(old), byWording(next)
 	for _, t := range next.Templates {
@@ -66,13 +72,14 @@ func Takeover(old, next *configs.Policy) (code, by string) {
 		if len(gainers) == 0 {
 			continue
 		}
-		for _, pair := range Hidden(next, t.Code) {
-			if pair.By != t.Code || !slices.Contains(before[wording], pair.Template) {
+		for _, o := range overlapsOf(next, t.Code) {
+			if o.Winner != t.Code || !slices.Contains(before[wording], o.Loser) {
 				continue
 			}
-			isAffected := func(id string) bool { return slices.Contains(gainers, id) && slices.Contains(pair.Accounts, id) }
-			if slices.ContainsFunc(sendersOf(old, pair.Template), isAffected) {
-				return pair.Template, pair.By
+			haveBoth := withAccounts(next, o).Accounts
+			isAffected := func(id string) bool { return slices.Contains(gainers, id) && slices.Contains(haveBoth, id) }
+			if slices.ContainsFunc(sendersOf(old, o.Loser, next.FormerCodes(t.Code)), isAffected) {
+				return o.Loser, o.Winner
 			}
 		}
 	}
@@ -99,12 +106,13 @@ func accountsOf(p *configs.Policy, code string) []string {
 	return t.Accounts
 }
 
-// sendersOf returns the accounts whose texts can reach a template.
-func sendersOf(p *configs.Policy, code string) []string {
+// sendersOf returns the accounts whose texts can reach a template, unless one of the rivals takes some.
+func sendersOf(p *configs.Policy, code string, rivals []string) []string {
 	ids := accountsOf(p, code)
-	for _, pair := range Hidden(p, code) {
-		if pair.Template == code {
-			ids = without(ids, pair.Accounts)
+	for _, o := range overlapsOf(p, code) {
+		isOutranked := o.Loser == code && (o.Hidden || slices.Contains(rivals, o.Winner))
+		if isOutranked {
+			ids = without(ids, accountsOf(p, o.Winner))
 		}
 	}
 	return ids

@@ -49,3 +49,34 @@ func TestHidden(t *testing.T) {
 		}
 	}
 }
+
+func TestTakeover(t *testing.T) {
+	const (
+		plain  = `text: "${name}您好，欢迎入职。", class: notice`
+		narrow = plain + ", vars: {name: {kind: name}}"
+		abroad = plain + ", numbers: international"
+	)
+	entry := func(code int, settings string) string { return fmt.Sprintf("{code: SMS_%d, %s},", code, settings) }
+	parse := func(templates, former string) *configs.Policy {
+		p := policytext.Parse(fmt.Appendf(nil, "signatures: [青禾书店]\ntemplates: [%s]\nformer_templates: [%s]", templates, former))
+		if len(p.Templates) == 0 {
+			t.Fatalf("invalid templates: %s", templates)
+		}
+		p.Accounts = []configs.Account{{SystemID: "all"}}
+		return p
+	}
+	for name, tt := range map[string]struct{ old, next, former, want string }{
+		"lower code":                {entry(5, plain), entry(5, plain) + entry(4, plain), "", "SMS_4"},
+		"lower code, stricter":      {entry(5, plain), entry(5, plain) + entry(4, narrow), "", "SMS_4"},
+		"lower code, fewer numbers": {entry(5, plain+", numbers: any"), entry(5, plain+", numbers: any") + entry(4, plain), "", "SMS_4"},
+		"lower code, other numbers": {entry(5, plain), entry(5, plain) + entry(4, abroad), "", ""},
+		"higher code, stricter":     {entry(5, plain), entry(5, plain) + entry(6, narrow), "", ""},
+		"stored pair":               {entry(5, plain) + entry(4, narrow), entry(5, plain) + entry(4, narrow), "", ""},
+		"successor in a pair":       {entry(5, plain) + entry(4, narrow), entry(5, plain) + entry(3, narrow), "{code: SMS_4, use: SMS_3}", ""},
+		"successor turns the pair":  {entry(5, plain) + entry(6, narrow), entry(5, plain) + entry(3, narrow), "{code: SMS_6, use: SMS_3}", "SMS_3"},
+	} {
+		if _, by := Takeover(parse(tt.old, ""), parse(tt.next, tt.former)); by != tt.want {
+			t.Errorf("%s: the texts go to %q, want %q", name, by, tt.want)
+		}
+	}
+}
