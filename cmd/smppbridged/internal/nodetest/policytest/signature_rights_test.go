@@ -39,6 +39,7 @@ func TestForbiddenSignatureIsNamedAndAllowed(t *testing.T) {
 					user.Browse(200, path).Shows("not allowed to use the signature 【速通银行】", link, "!template missing", "!Add the templates")
 				}
 			}
+			WantTexts(t, user.Expect(200, "GET /v1/accounts/otp").Body, "smppctl signature add 速通银行 --account otp", "!matches no template", "!malformed")
 			user.Browse(200, "/templates", "account", "otp", "text", "【速通银行】"+plainAlarm).Shows("signature 【速通银行】", link)
 
 			user.Browse(200, allow).Submit(200, "Add the signature")
