@@ -24,7 +24,7 @@ func TestPausesIgnoreFailedAndRepeatedActions(t *testing.T) {
 		entries[i].At = time.Unix(int64(i), 0)
 	}
 	want := []Pause{{"account", "shop", entries[1].At, entries[5].At, "leak"}, {From: entries[6].At}}
-	if got := pausesOf(entries); !slices.Equal(got, want) {
+	if got := pausesOf(entries, sameCode); !slices.Equal(got, want) {
 		t.Errorf("pauses = %v, want %v", got, want)
 	}
 }
@@ -37,7 +37,7 @@ func TestPauseHistoryReadsEachEntryOnce(t *testing.T) {
 		for i, request := range []string{"POST /v1/pause", "POST /v1/resume"} {
 			call(l, request, "")
 			list(t, l, "") // This waits until the entry is committed.
-			pauses, err := h.Pauses(c.Store(0), func(code string) string { return code })
+			pauses, err := h.Pauses(c.Store(0), sameCode)
 			if err != nil || len(pauses) != 1 || pauses[0].Until.IsZero() != (i == 0) {
 				t.Errorf("after %s: pauses = %v, error = %v; want one pause that the resume ends", request, pauses, err)
 			}
@@ -47,3 +47,6 @@ func TestPauseHistoryReadsEachEntryOnce(t *testing.T) {
 		}
 	})
 }
+
+// sameCode stands for a policy without former templates.
+func sameCode(code string) string { return code }
