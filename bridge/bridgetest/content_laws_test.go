@@ -45,6 +45,15 @@ func TestLawsOfContent(t *testing.T) {
 	}
 }
 
+func TestBareValueIsNotResentInTheFallback(t *testing.T) {
+	onContentStage(t, func(s *contentStage) {
+		scene := lawScene{{"policy", "tlvs", "fallback"}, {"send", "pickup", "value", "rejected"}, {"edit", "no-pickup"}, {"resend"}}
+		if broken := s.play(scene); len(broken) > 0 {
+			t.Errorf("the scene %v breaks %v", scene, broken)
+		}
+	})
+}
+
 var (
 	contentSitePattern = stepPattern{"policy", "alibaba tencent smsc intl", "- tlvs", "- - fallback", "- - - no-pickup", "- - - swapped", "- clouds"}
 	contentSendPattern = stepPattern{
@@ -141,11 +150,16 @@ func (s *contentStage) hasValuesInSlots(m *contentSubmit, text string) bool {
 
 // judgeStop judges an edit that would end m with err 092. The caller must hold s.mu.
 func (s *contentStage) judgeStop(m *contentSubmit, next contentSite) {
-	hasOtherNames := m.kind == "visit" && m.site.differsIn(next, "renamed", "swapped", "extended", "reworded")
-	isReadInOtherOrder := m.kind == "transfer" && m.site.differsIn(next, "turned", "moved")
-	if !hasOtherNames && !isReadInOtherOrder {
+	if !m.hasOtherVariablesAt(next) {
 		s.verdict[lawOfEdits] = fmt.Sprintf("stops %v", m.sceneStep)
 	}
+}
+
+// hasOtherVariablesAt reports whether an edit since the submit has changed the variables of m's template.
+func (m *contentSubmit) hasOtherVariablesAt(next contentSite) bool {
+	hasOtherNames := m.kind == "visit" && m.site.differsIn(next, "renamed", "swapped", "extended", "reworded")
+	isReadInOtherOrder := m.kind == "transfer" && m.site.differsIn(next, "turned", "moved")
+	return hasOtherNames || isReadInOtherOrder
 }
 
 func (s *contentStage) hasRightSignature(m *contentSubmit, text string) bool {
