@@ -164,11 +164,13 @@ func (s *contentStage) edit(step sceneStep) {
 	for _, it := range items {
 		end := endOf(&it.Message)
 		isRefused = isRefused || end != nil
+		if end != nil {
+			s.judgeSwitch(s.submits[it.Message.Phone], site)
+		}
 		if end != nil && end.Err == errcode.TemplateEdited {
 			s.judgeStop(s.submits[it.Message.Phone], site)
 		}
 	}
-	s.judgeSwitch(site, isRefused)
 	s.mu.Unlock()
 	// Here, end-waiting ends nothing, and so stands for the messages that the check misses.
 	if !isRefused || step.has("end-waiting") {

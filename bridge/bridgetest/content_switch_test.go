@@ -82,9 +82,10 @@ func (s contentSite) calledSlots(c *provider.Call) []slot {
 	return s.slots(kindOf(c))
 }
 
-// judgeSwitch judges an edit that the waiting messages would refuse. The caller must hold s.mu.
-func (s *contentStage) judgeSwitch(next contentSite, isRefused bool) {
-	if isRefused && s.site.differsIn(next, "switched") {
+// judgeSwitch judges an edit that would end m. An earlier edit of its variables may have done so
+// already. The caller must hold s.mu.
+func (s *contentStage) judgeSwitch(m *contentSubmit, next contentSite) {
+	if s.site.differsIn(next, "switched") && !m.hasOtherVariablesAt(next) {
 		s.verdict[lawOfSwitches] = fmt.Sprintf("stops a message on the way to %v", next.sceneStep)
 	}
 }
