@@ -69,7 +69,7 @@ type scenePlayer func(lawScene) verdict
 
 // A lawTest is a test of laws.
 type lawTest struct {
-	// scenes is the number of scenes to play without the flag -scenes.
+	// scenes is the number of scenes to play without the flag -scenes. Under -short, a tenth are played.
 	scenes uint64
 	// generate returns the scene of a seed.
 	generate func(seed uint64) lawScene
@@ -100,7 +100,12 @@ func (lt lawTest) run(t *testing.T) {
 }
 
 // count returns the number of scenes that run plays.
-func (lt lawTest) count() uint64 { return cmp.Or(*sceneCount, lt.scenes) }
+func (lt lawTest) count() uint64 {
+	if testing.Short() {
+		return cmp.Or(*sceneCount, lt.scenes/10)
+	}
+	return cmp.Or(*sceneCount, lt.scenes)
+}
 
 // seedsThatBreak plays the scenes, and returns the seeds of those that break each law or limit.
 func (lt lawTest) seedsThatBreak(t *testing.T) map[string][]uint64 {
