@@ -5,6 +5,7 @@ import (
 	"net/http"
 
 	"smppbridge/bridge/httpapi"
+	"smppbridge/bridge/operator"
 	"smppbridge/bridge/state"
 	"smppbridge/store"
 )
@@ -45,14 +46,14 @@ func (h httpMessages) describe(ctx context.Context, messages []storedMessage) (l
 	list = make([]httpapi.Message, len(messages))
 	// If several of the messages are overdue, the cause is the same. Cache the cause, because
 	// looking it up may need a request to the leader.
-	var shared Wait
+	var shared operator.Wait
 	for i, m := range messages {
 		if m.status.State == store.StateJoined {
 			if m, err = h.lookupWhole(m.number); err != nil {
 				return nil, err
 			}
 		}
-		var wait Wait
+		var wait operator.Wait
 		switch sends := m.status.Action.Sends(); {
 		case sends && m.status.DueAt > h.state.Clock().UnixMilli():
 			wait = notDue(&m.Message, &m.status)

@@ -3,33 +3,12 @@ package bridge
 import (
 	"context"
 	"fmt"
-	"time"
 
+	"smppbridge/bridge/operator"
 	"smppbridge/bridge/provider"
 	"smppbridge/bridge/state"
 	"smppbridge/store"
 )
-
-// An Uncertain describes a message whose API call got no answer. It is unknown whether the
-// message was sent. The text is omitted, and the phone number is masked.
-type Uncertain struct {
-	MessageID string `json:"message_id"`
-	SystemID  string `json:"system_id"`
-	Phone     string `json:"phone"` // masked
-	Class     string `json:"class,omitempty"`
-	Template  string `json:"template_code,omitempty"`
-	// Route is the route of the API call. It is empty if a cluster recovery lost the record of
-	// that call.
-	Route    string    `json:"route,omitempty"`
-	OutID    string    `json:"out_id"`
-	Messages int       `json:"messages"` // number of messages in the same API call
-	Since    time.Time `json:"since"`    // when the API call began
-	AskAt    time.Time `json:"ask_at"`   // time of the next status query to the provider
-	// Then is the policy's on_uncertain action, either "report" or "resend". The action applies
-	// if the outcome stays unknown.
-	Then   string `json:"then"`
-	Number uint64 `json:"number"` // paging cursor for Bridge.Uncertain
-}
 
 // Uncertain returns one page of the uncertain messages, in order of acceptance, and their total
 // number. The parameter "limit" is the page size. The parameter "after" is a cursor: only
@@ -37,7 +16,7 @@ type Uncertain struct {
 //
 // If this node cannot catch up with the leader, Uncertain returns an error, because the list
 // could be stale.
-func (b *Bridge) Uncertain(ctx context.Context, after uint64, limit int) (list []Uncertain, total int, err error) {
+func (b *Bridge) Uncertain(ctx context.Context, after uint64, limit int) (list []operator.Uncertain, total int, err error) {
 	syncing, cancel := context.WithTimeout(ctx, state.CatchUpTimeout)
 	defer cancel()
 	if err := b.state.Cluster.Sync(syncing); err != nil {
@@ -48,14 +27,14 @@ func (b *Bridge) Uncertain(ctx context.Context, after uint64, limit int) (list [
 		return nil, 0, err
 	}
 	pol := b.policy.Load()
-	list = make([]Uncertain, len(found))
+	list = make([]operator.Uncertain, len(found))
 	for i := range found {
 		u := &found[i]
 		m := &u.Message
 		if a := pol.Accounts[m.Account]; a != nil && len(m.Parts) > 0 {
 			_, _ = a.MatchJoined(m) // Without a match, m has no class.
 		}
-		list[i] = Uncertain{
+		list[i] = operator.Uncertain{
 			MessageID: m.Shape.Spell(u.Number), SystemID: m.Account, Class: m.Class, Template: m.TemplateCode,
 			Route: u.Route, OutID: u.OutID, Messages: u.Members, Since: store.FromMillis(u.Since).UTC(), AskAt: store.FromMillis(u.DueAt).UTC(),
 			Then: pol.ClassOf(u.Message).OnUncertain, Number: uint64(u.Number),

@@ -10,7 +10,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"smppbridge/bridge"
-	"smppbridge/bridge/feature/again"
+	"smppbridge/bridge/operator"
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/provider"
 	"smppbridge/smpp"
@@ -63,7 +63,7 @@ func TestEditThatEscapesTheCheckFailsTheMessage(t *testing.T) {
 		wantValue(t, "err", r.status(n).Err, errcode.TemplateEdited)
 
 		// The approved wording has changed too, so the edit was a correction.
-		r.wantResend(again.Options{}, "1 map[] map[]", n)
+		r.wantResend(operator.AgainOptions{}, "1 map[] map[]", n)
 		wantValue(t, "values of the copy", r.api.called()[0].Recipients[0].Params, `{"payee":"甲","payer":"乙"}`)
 	})
 }
@@ -76,9 +76,9 @@ func TestCopyIsSkippedAfterAChangeOfItsMeaning(t *testing.T) {
 		inTransfers(t, func(t *testing.T, r *rig, e *esme) {
 			n := e.failed(transferText)
 			r.putTransfers(edit...)
-			r.wantResend(again.Options{}, "0 map["+reason+":1] map[]", n)
+			r.wantResend(operator.AgainOptions{}, "0 map["+reason+":1] map[]", n)
 			r.putTransfers()
-			r.wantResend(again.Options{}, "1 map[] map[]", n)
+			r.wantResend(operator.AgainOptions{}, "1 map[] map[]", n)
 		})
 	}
 }
@@ -89,7 +89,7 @@ func TestTestIsNoRepeatOfAFailedMessage(t *testing.T) {
 		r.putTransfers(startsDryRun...)
 		e.accepted(transferText)
 		r.putTransfers()
-		r.wantResend(again.Options{}, "1 map[] map[]", n)
+		r.wantResend(operator.AgainOptions{}, "1 map[] map[]", n)
 	})
 }
 
@@ -138,7 +138,7 @@ func TestTextPassesToAnotherCode(t *testing.T) {
 			r.letGo(policy.PauseAccount, "any")
 			pass(2 * time.Second)
 			wantValue(t, "err with "+tt.wording, r.status(joined).Err, tt.err)
-			r.wantResend(again.Options{}, tt.resend, failed)
+			r.wantResend(operator.AgainOptions{}, tt.resend, failed)
 			wantValue(t, "calls with "+tt.wording, len(r.api.called())-before, tt.sent)
 		})
 	}

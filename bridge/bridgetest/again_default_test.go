@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"smppbridge/bridge/feature/again"
+	"smppbridge/bridge/operator"
 	"smppbridge/bridge/provider"
 	"smppbridge/smpp"
 	"smppbridge/store"
@@ -41,7 +41,7 @@ func TestEraseTextsCoversFailedAndWaitingMessages(t *testing.T) {
 		}
 		wantValue(t, "the waiting message has its text", r.hasText(waiting), true)
 		r.failWaiting(waiting)
-		r.wantResend(again.Options{}, "0 map[no_text:2] map[]", failed, waiting)
+		r.wantResend(operator.AgainOptions{}, "0 map[no_text:2] map[]", failed, waiting)
 	})
 }
 
@@ -49,10 +49,10 @@ func TestErasedResubmitIsToldFromAnotherMessage(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		e := r.bind("any", smpp.Transmitter)
 		a, b := e.failed("a"), e.failed("b")
-		wantValue(t, "followed by a failed message", r.wantResend(again.Options{DryRun: true}, "2 map[] map[]", a, b).Followed, 0)
+		wantValue(t, "followed by a failed message", r.wantResend(operator.AgainOptions{DryRun: true}, "2 map[] map[]", a, b).Followed, 0)
 		e.delivered("a")
-		r.wantResend(again.Options{SkipFollowed: true}, "0 map[followed:1 resent:1] map[]", a, b)
-		wantValue(t, "followed", r.wantResend(again.Options{}, "1 map[resent:1] map[]", a, b).Followed, 1)
+		r.wantResend(operator.AgainOptions{SkipFollowed: true}, "0 map[followed:1 resent:1] map[]", a, b)
+		wantValue(t, "followed", r.wantResend(operator.AgainOptions{}, "1 map[resent:1] map[]", a, b).Followed, 1)
 	})
 }
 
@@ -61,14 +61,14 @@ func TestErasedResubmitInPartsStandsForAFailedCopy(t *testing.T) {
 		e := r.bind("any", smpp.Transmitter)
 		e.accepted("你好，", udh8(1, 2, 1))
 		n := e.failed("世界", udh8(1, 2, 2))
-		r.wantResend(again.Options{}, "1 map[] map[]", n)
+		r.wantResend(operator.AgainOptions{}, "1 map[] map[]", n)
 		pass(time.Second)
 		r.reportFailure(n+1, "101")
 		e.accepted("你好，", udh8(2, 2, 1))
 		e.accepted("世界", udh8(2, 2, 2))
 		pass(time.Second)
 		r.report(r.state.Store.LastNumber())
-		r.wantResend(again.Options{Copies: true}, "0 map[resent:2] map[]", n, n+1)
+		r.wantResend(operator.AgainOptions{Copies: true}, "0 map[resent:2] map[]", n, n+1)
 	})
 }
 
@@ -123,7 +123,7 @@ func TestFailedCodeIsNeitherKeptNorResent(t *testing.T) {
 						pass(2 * time.Second)
 						wantValue(t, "the code has its text", r.hasText(n), settings != "")
 						wantValue(t, "prints", r.status(n).Prints, store.Prints{})
-						r.wantResend(again.Options{}, "0 map["+want+":1] map[]", n)
+						r.wantResend(operator.AgainOptions{}, "0 map["+want+":1] map[]", n)
 					})
 				})
 			}
@@ -182,10 +182,10 @@ func TestDeliveredResubmitIsRecognisedInAnyForm(t *testing.T) {
 					n := sent(submit, "hello")
 					r.reportFailure(n, "101")
 					r.report(sent(resubmit, "other"))
-					counted := r.wantResend(again.Options{DryRun: true}, "1 map[] map[]", n)
+					counted := r.wantResend(operator.AgainOptions{DryRun: true}, "1 map[] map[]", n)
 					wantValue(t, "followed", counted.Followed, 1)
 					r.report(sent(resubmit, "hello"))
-					r.wantResend(again.Options{}, "0 map[resent:1] map[]", n)
+					r.wantResend(operator.AgainOptions{}, "0 map[resent:1] map[]", n)
 				})
 			})
 		}
@@ -203,10 +203,10 @@ func TestMessageWithoutATraceMayBeAResubmit(t *testing.T) {
 		e.accepted("st", phoneOf(1), udh8(1, 2, 2))
 		pass(time.Second)
 		r.report(r.state.Store.LastNumber())
-		r.wantResend(again.Options{}, "1 map[maybe_resent:2] map[]", lost...)
+		r.wantResend(operator.AgainOptions{}, "1 map[maybe_resent:2] map[]", lost...)
 
 		r.report(r.state.Store.LastNumber()) // The original still shows what this copy said.
-		r.wantResend(again.Options{}, "1 map[] map[]", other)
+		r.wantResend(operator.AgainOptions{}, "1 map[] map[]", other)
 	})
 }
 
@@ -216,9 +216,9 @@ func TestDryRunIsNoResubmit(t *testing.T) {
 		r.setAny("dry_run: true")
 		r.bind("any", smpp.Transmitter).accepted("lost", phoneOf(0))
 		pass(5 * time.Second)
-		r.wantResend(again.Options{}, "0 map[other_mode:1] map[]", lost...)
+		r.wantResend(operator.AgainOptions{}, "0 map[other_mode:1] map[]", lost...)
 		r.setAny("dry_run: false")
-		wantValue(t, "followed", r.wantResend(again.Options{}, "1 map[] map[]", lost...).Followed, 0)
+		wantValue(t, "followed", r.wantResend(operator.AgainOptions{}, "1 map[] map[]", lost...).Followed, 0)
 	})
 	inKept(t, "dedupe: 1s", func(t *testing.T, r *rig, e *esme) {
 		kept := e.accepted(labText)
@@ -226,6 +226,6 @@ func TestDryRunIsNoResubmit(t *testing.T) {
 		e.accepted(labText)
 		pass(5 * time.Second)
 		r.putKept("dedupe: 1s", labTemplate)
-		r.wantResend(again.Options{}, "1 map[] map[]", kept)
+		r.wantResend(operator.AgainOptions{}, "1 map[] map[]", kept)
 	})
 }

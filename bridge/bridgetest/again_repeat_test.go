@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"smppbridge/bridge/feature/again"
+	"smppbridge/bridge/operator"
 	"smppbridge/smpp"
 	"smppbridge/store"
 )
@@ -38,9 +38,9 @@ func TestResendAndClientRepeatSendOneSMS(t *testing.T) {
 					r.reportFailure(1, "101")
 					if clientFirst {
 						submit(r)
-						r.wantResend(again.Options{}, "0 map[resent:1] map[]", 1)
+						r.wantResend(operator.AgainOptions{}, "0 map[resent:1] map[]", 1)
 					} else {
-						r.wantResend(again.Options{}, "1 map[] map[]", 1)
+						r.wantResend(operator.AgainOptions{}, "1 map[] map[]", 1)
 						submit(r)
 					}
 					pass(time.Second)
@@ -56,12 +56,12 @@ func TestCopyKeepsSignatureAndRefOfItsRequest(t *testing.T) {
 		r.putPolicy(strings.NewReplacer("[测试]", "[测试, 商店]", "id: any,", "id: any, keep_texts: true,").Replace(promisePolicy))
 		pass(time.Second)
 		r.postFailed(helloRef + "&sign=商店")
-		r.wantResend(again.Options{}, "1 map[] map[]", 1)
+		r.wantResend(operator.AgainOptions{}, "1 map[] map[]", 1)
 		m, _, _ := r.state.Store.Lookup(2)
 		wantValue(t, "SignName of the resent message", m.SignName, "商店")
 		r.reportFailure(2, "101")
 		r.jump(1, 25*time.Hour)
-		r.wantResend(again.Options{Copies: true}, "1 map[] map[]", 2)
+		r.wantResend(operator.AgainOptions{Copies: true}, "1 map[] map[]", 2)
 	})
 }
 
@@ -85,8 +85,8 @@ func TestResendAfterTheRefHasExpired(t *testing.T) {
 				r.post(tt.later, 200, 0)
 				pass(time.Second)
 				r.jump(1, tt.wait)
-				r.wantResend(again.Options{DryRun: true}, tt.want, 1)
-				r.wantResend(again.Options{}, tt.want, 1)
+				r.wantResend(operator.AgainOptions{DryRun: true}, tt.want, 1)
+				r.wantResend(operator.AgainOptions{}, tt.want, 1)
 			})
 		})
 	}
@@ -94,7 +94,7 @@ func TestResendAfterTheRefHasExpired(t *testing.T) {
 		inRig(t, func(t *testing.T, r *rig) {
 			r.postFailed(helloRef)
 			r.jump(1, 60*time.Hour)
-			r.wantResend(again.Options{}, resent, 1)
+			r.wantResend(operator.AgainOptions{}, resent, 1)
 			pass(time.Second)
 			r.post(helloRef, 200, 0)
 			pass(time.Second)
@@ -119,8 +119,8 @@ func TestResendSkipsWhatTheClientSentAgain(t *testing.T) {
 					r.setAny(settings)
 					r.postFailed(helloForm)
 					r.post(tt.second, 200, 0)
-					r.wantResend(again.Options{DryRun: true}, tt.want, 1)
-					r.wantResend(again.Options{}, tt.want, 1)
+					r.wantResend(operator.AgainOptions{DryRun: true}, tt.want, 1)
+					r.wantResend(operator.AgainOptions{}, tt.want, 1)
 				})
 			}
 		})
@@ -131,7 +131,7 @@ func TestResendSkipsWhatTheClientSentAgain(t *testing.T) {
 			numbers := []store.Number{e.failed("a"), e.failed("hello")}
 			e.accepted("hel", udh8(1, 2, 1))
 			e.accepted("lo", udh8(1, 2, 2))
-			r.wantResend(again.Options{}, "1 map[resent:1] map[]", numbers...)
+			r.wantResend(operator.AgainOptions{}, "1 map[resent:1] map[]", numbers...)
 		})
 	})
 	t.Run("both failed", func(t *testing.T) {
@@ -144,9 +144,9 @@ func TestResendSkipsWhatTheClientSentAgain(t *testing.T) {
 			r.post(helloForm, 200, 0)
 			pass(time.Second)
 			r.reportFailure(3, "101")
-			r.wantResend(again.Options{DryRun: true}, resent, 1) // A repeat that failed is no reason to skip.
-			r.wantResend(again.Options{}, "1 map[resent:1] map[]", 1, 3)
-			r.wantResend(again.Options{}, "0 map[resent:2] map[]", 1, 3)
+			r.wantResend(operator.AgainOptions{DryRun: true}, resent, 1) // A repeat that failed is no reason to skip.
+			r.wantResend(operator.AgainOptions{}, "1 map[resent:1] map[]", 1, 3)
+			r.wantResend(operator.AgainOptions{}, "0 map[resent:2] map[]", 1, 3)
 		})
 	})
 }

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"smppbridge/bridge/feature/again"
+	"smppbridge/bridge/operator"
 	"smppbridge/smpp"
 	"smppbridge/store"
 )
@@ -15,7 +15,7 @@ func TestCopyKeepsItsSchedule(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		n := r.bind("keep", smpp.Transmitter).accepted("hello", scheduled(r.node.Now().Add(time.Hour)))
 		r.closeAs(n, store.EndRejected) // as by --end-waiting
-		r.wantResend(again.Options{}, "1 map[] map[]", n)
+		r.wantResend(operator.AgainOptions{}, "1 map[] map[]", n)
 		r.jump(1, 59*time.Minute)
 		wantRecipients(t, r.api, 0)
 		r.jump(1, time.Minute)
@@ -35,9 +35,9 @@ func TestEachScheduledReminderGetsOneCopy(t *testing.T) {
 		for _, n := range failed {
 			r.closeAs(n, store.EndRejected)
 		}
-		r.wantResend(again.Options{}, "1 map[] map[]", failed[3])
-		r.wantResend(again.Options{}, "2 map[resent:2] map[]", failed...)
-		r.wantResend(again.Options{}, "0 map[resent:4] map[]", failed...)
+		r.wantResend(operator.AgainOptions{}, "1 map[] map[]", failed[3])
+		r.wantResend(operator.AgainOptions{}, "2 map[resent:2] map[]", failed...)
+		r.wantResend(operator.AgainOptions{}, "0 map[resent:4] map[]", failed...)
 		for hour := range 3 {
 			r.jump(1, time.Hour)
 			wantRecipients(t, r.api, hour+1)
@@ -60,7 +60,7 @@ func TestRescheduledResubmitGetsNoCopyOfItsOwn(t *testing.T) {
 				}
 				r.Resume()
 				for _, numbers := range requests {
-					if _, err := r.Again.Resend(t.Context(), numbers, again.Options{}); err != nil {
+					if _, err := r.Again.Resend(t.Context(), numbers, operator.AgainOptions{}); err != nil {
 						t.Fatal(err)
 					}
 				}
@@ -71,7 +71,7 @@ func TestRescheduledResubmitGetsNoCopyOfItsOwn(t *testing.T) {
 	}
 }
 
-func (r *rig) resendCount(o again.Options, numbers ...store.Number) int {
+func (r *rig) resendCount(o operator.AgainOptions, numbers ...store.Number) int {
 	r.t.Helper()
 	result, err := r.Again.Resend(r.t.Context(), numbers, o)
 	if err != nil {
@@ -94,9 +94,9 @@ func TestFailedCopyAndRescheduledResubmitShareOneCopy(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		e := r.bind("keep", smpp.Transmitter)
 		r.failWaiting(e.accepted("hello", scheduled(r.node.Now().Add(time.Hour))))
-		wantValue(t, "first copies", r.resendCount(again.Options{}, 1), 1)
+		wantValue(t, "first copies", r.resendCount(operator.AgainOptions{}, 1), 1)
 		r.failWaiting(2, e.accepted("hello", scheduled(r.node.Now().Add(time.Hour))))
-		wantValue(t, "further copies", r.resendCount(again.Options{Copies: true}, 1, 2, 3), 1)
+		wantValue(t, "further copies", r.resendCount(operator.AgainOptions{Copies: true}, 1, 2, 3), 1)
 	})
 }
 
@@ -107,10 +107,10 @@ func TestEqualRemindersShareOneCopy(t *testing.T) {
 		pass(5 * time.Second) // The client retries, with the same relative time.
 		second := e.accepted("hello", scheduled(r.node.Now().Add(time.Hour)))
 		r.failWaiting(first)
-		wantValue(t, "copies while the second waits", r.resendCount(again.Options{}, first), 0)
+		wantValue(t, "copies while the second waits", r.resendCount(operator.AgainOptions{}, first), 0)
 		r.failWaiting(second)
-		wantValue(t, "copies of the first", r.resendCount(again.Options{}, first), 1)
-		wantValue(t, "copies of the second", r.resendCount(again.Options{}, second), 0)
+		wantValue(t, "copies of the first", r.resendCount(operator.AgainOptions{}, first), 1)
+		wantValue(t, "copies of the second", r.resendCount(operator.AgainOptions{}, second), 0)
 	})
 }
 
@@ -124,9 +124,9 @@ func TestOverdueRemindersShareACopyThatServesNoFutureOne(t *testing.T) {
 			}
 			r.failWaiting(1, 2, 3)
 			r.jump(1, 3*time.Hour)
-			wantValue(t, "counted copies", r.resendCount(again.Options{DryRun: true}, 1, 2, 3), 2)
-			wantValue(t, "copies of the overdue ones", r.resendCount(again.Options{}, number[1], number[2]), 1)
-			wantValue(t, "remaining copies", r.resendCount(again.Options{}, 1, 2, 3), 1)
+			wantValue(t, "counted copies", r.resendCount(operator.AgainOptions{DryRun: true}, 1, 2, 3), 2)
+			wantValue(t, "copies of the overdue ones", r.resendCount(operator.AgainOptions{}, number[1], number[2]), 1)
+			wantValue(t, "remaining copies", r.resendCount(operator.AgainOptions{}, 1, 2, 3), 1)
 		})
 	}
 }
@@ -140,8 +140,8 @@ func TestScheduledCopyServesAKeptResubmit(t *testing.T) {
 		resubmit := e.accepted(labText)
 		pass(5 * time.Second)
 		r.putKept("dedupe: 1s", labTemplate)
-		wantValue(t, "copies of the failed message", r.resendCount(again.Options{}, failed), 1)
-		wantValue(t, "copies of its resubmit", r.resendCount(again.Options{}, resubmit), 0)
+		wantValue(t, "copies of the failed message", r.resendCount(operator.AgainOptions{}, failed), 1)
+		wantValue(t, "copies of its resubmit", r.resendCount(operator.AgainOptions{}, resubmit), 0)
 	})
 }
 
@@ -150,7 +150,7 @@ func TestScheduledCopyOfAKeptTextServesNoOtherReminder(t *testing.T) {
 		"nothing happens": func(*testing.T, *rig, store.Number) {},
 		"the copy is copied": func(t *testing.T, r *rig, kept store.Number) {
 			r.failWaiting(r.state.Store.LastNumber())
-			wantValue(t, "further copies", r.resendCount(again.Options{Copies: true, EndedBy: r.node.Now()}, kept), 1)
+			wantValue(t, "further copies", r.resendCount(operator.AgainOptions{Copies: true, EndedBy: r.node.Now()}, kept), 1)
 		},
 		"the kept text is purged": func(t *testing.T, r *rig, kept store.Number) {
 			r.jump(3, retention/2)
@@ -165,10 +165,10 @@ func TestScheduledCopyOfAKeptTextServesNoOtherReminder(t *testing.T) {
 				pass(5 * time.Second)
 				r.putKept("dedupe: 1s", labTemplate)
 				other := e.accepted(labText, scheduled(afterPurge))
-				wantValue(t, "copies of the kept text", r.resendCount(again.Options{}, kept), 1)
+				wantValue(t, "copies of the kept text", r.resendCount(operator.AgainOptions{}, kept), 1)
 				meanwhile(t, r, kept)
 				r.failWaiting(other)
-				wantValue(t, "copies of the other reminder", r.resendCount(again.Options{}, other), 1)
+				wantValue(t, "copies of the other reminder", r.resendCount(operator.AgainOptions{}, other), 1)
 			})
 		})
 	}
@@ -180,12 +180,12 @@ func TestScheduledCopyKeepsItsRefUntilADayAfterItsTime(t *testing.T) {
 		request := helloRef + sendAtField(48*time.Hour)
 		r.post(request, 200, 0)
 		r.failWaiting(1)
-		wantValue(t, "copies", r.resendCount(again.Options{}, 1), 1)
+		wantValue(t, "copies", r.resendCount(operator.AgainOptions{}, 1), 1)
 		r.jump(2, 20*time.Hour)
 		r.post(request, 200, 0)
 		wantValue(t, "messages after the client's repeat", r.state.Store.LastNumber(), 2)
 		r.failWaiting(2)
-		wantValue(t, "further copies", r.resendCount(again.Options{Copies: true}, 2), 1)
+		wantValue(t, "further copies", r.resendCount(operator.AgainOptions{Copies: true}, 2), 1)
 	})
 }
 
@@ -212,7 +212,7 @@ func TestCopyStandsForItsPurgedOriginal(t *testing.T) {
 					failing := first
 					for range copies {
 						r.failWaiting(failing)
-						wantValue(t, "new copies", r.resendCount(again.Options{Copies: true}, failing), 1)
+						wantValue(t, "new copies", r.resendCount(operator.AgainOptions{Copies: true}, failing), 1)
 						failing = r.state.Store.LastNumber()
 					}
 					r.jump(int(c.failsAfter/time.Hour), time.Hour)
@@ -220,7 +220,7 @@ func TestCopyStandsForItsPurgedOriginal(t *testing.T) {
 					wantValue(t, "the first is purged", errors.Is(err, store.ErrNotFound), true)
 					r.failWaiting(second)
 					r.jump(int(c.resentLater/time.Hour), time.Hour)
-					r.resendCount(again.Options{}, second)
+					r.resendCount(operator.AgainOptions{}, second)
 					r.jump(11, time.Hour)
 					wantRecipients(t, r.api, c.wantSMS)
 				})
@@ -236,12 +236,12 @@ func TestCopyOfAPurgedOverdueReminderServesNoFutureOne(t *testing.T) {
 		second := e.accepted("hello", scheduled(r.node.Now().Add(2*retention)))
 		r.failWaiting(first)
 		r.jump(1, retention/2)
-		wantValue(t, "copies of the overdue message", r.resendCount(again.Options{}, first), 1)
+		wantValue(t, "copies of the overdue message", r.resendCount(operator.AgainOptions{}, first), 1)
 		r.jump(3, retention/4)
 		_, _, err := r.state.Store.Lookup(first)
 		wantValue(t, "the first is purged", errors.Is(err, store.ErrNotFound), true)
 		r.failWaiting(second)
-		wantValue(t, "copies of the future reminder", r.resendCount(again.Options{}, second), 1)
+		wantValue(t, "copies of the future reminder", r.resendCount(operator.AgainOptions{}, second), 1)
 	})
 }
 
@@ -251,7 +251,7 @@ func TestOverdueMessageAndReminderGetACopyEach(t *testing.T) {
 		r.Pause()
 		r.failWaiting(e.accepted("hello"), e.accepted("hello", scheduled(r.node.Now().Add(time.Hour))))
 		r.Resume()
-		wantValue(t, "copies", r.resendCount(again.Options{}, 1, 2), 2)
+		wantValue(t, "copies", r.resendCount(operator.AgainOptions{}, 1, 2), 2)
 		wantRecipients(t, r.api, 1)
 		r.jump(1, time.Hour)
 		wantRecipients(t, r.api, 2)
@@ -266,7 +266,7 @@ func TestEarlyMessageServesNoReminder(t *testing.T) {
 			e.accepted("hello")
 			r.failWaiting(reminder)
 			r.jump(1, resentAfter)
-			wantValue(t, "copies", r.resendCount(again.Options{}, reminder), 1)
+			wantValue(t, "copies", r.resendCount(operator.AgainOptions{}, reminder), 1)
 		})
 	}
 }
@@ -276,10 +276,10 @@ func TestFailedCopiesOfRemindersGetACopyEach(t *testing.T) {
 		e := r.bind("keep", smpp.Transmitter)
 		now := r.node.Now()
 		r.failWaiting(e.accepted("hello", scheduled(now.Add(time.Hour))), e.accepted("hello", scheduled(now.Add(2*time.Hour))))
-		wantValue(t, "first copies", r.resendCount(again.Options{}, 1, 2), 2)
+		wantValue(t, "first copies", r.resendCount(operator.AgainOptions{}, 1, 2), 2)
 		r.failWaiting(3)
-		wantValue(t, "copies while the other waits", r.resendCount(again.Options{Copies: true}, 1, 2, 3), 1)
+		wantValue(t, "copies while the other waits", r.resendCount(operator.AgainOptions{Copies: true}, 1, 2, 3), 1)
 		r.failWaiting(4, 5)
-		wantValue(t, "copies of both", r.resendCount(again.Options{Copies: true}, 1, 2, 3, 4, 5), 2)
+		wantValue(t, "copies of both", r.resendCount(operator.AgainOptions{Copies: true}, 1, 2, 3, 4, 5), 2)
 	})
 }

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"smppbridge/bridge"
-	"smppbridge/bridge/feature/again"
 	"smppbridge/bridge/journal"
+	"smppbridge/bridge/operator"
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/provider"
 	"smppbridge/bridge/provider/smpptext"
@@ -117,7 +117,7 @@ func (s *contentStage) drain() {
 	}
 	s.jump(1, 25*time.Second)
 	s.jump(3, 6*time.Minute)
-	if _, err := s.CancelMany(s.t.Context(), bridge.Selection{Account: "a"}, false); err != nil {
+	if _, err := s.CancelMany(s.t.Context(), operator.Selection{Account: "a"}, false); err != nil {
 		s.t.Fatal(err)
 	}
 }
@@ -189,7 +189,7 @@ func (s *contentStage) resendFrom(first store.Number) {
 	}
 	last := s.state.Store.LastNumber()
 	for n := first; n <= last; n++ {
-		_, _ = s.Again.Resend(s.t.Context(), []store.Number{n}, again.Options{}) // A refusal breaks no law.
+		_, _ = s.Again.Resend(s.t.Context(), []store.Number{n}, operator.AgainOptions{}) // A refusal breaks no law.
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()

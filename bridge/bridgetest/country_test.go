@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"smppbridge/bridge/feature/again"
+	"smppbridge/bridge/operator"
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/provider"
 	"smppbridge/smpp"
@@ -53,7 +53,7 @@ func TestPolicyChangeNeverChangesTheCountry(t *testing.T) {
 		{"resend", 1, func(r *rig, e *esme, changePolicy func()) {
 			n := e.failed("hello Li", phone)
 			changePolicy()
-			r.wantResend(again.Options{}, "0 map[other_number:1] map[]", n)
+			r.wantResend(operator.AgainOptions{}, "0 map[other_number:1] map[]", n)
 		}},
 	} {
 		for want, policies := range map[string][2]string{"86" + twoCountries: {china, america}, twoCountries: {america, china}} {

@@ -12,6 +12,7 @@ import (
 	"smppbridge/bridge/feature/again"
 	"smppbridge/bridge/feature/deadnumbers"
 	"smppbridge/bridge/feature/keptlist"
+	"smppbridge/bridge/operator"
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/provider"
 	"smppbridge/smpp"
@@ -21,7 +22,7 @@ import (
 const retention = 72 * time.Hour
 
 // button has the options of the console's button.
-var button = again.Options{Copies: true}
+var button = operator.AgainOptions{Copies: true}
 
 func (r *rig) keptTexts() []again.KeptText {
 	r.t.Helper()
@@ -88,13 +89,13 @@ func TestKeptTextWaitsUntilItMayHaveArrived(t *testing.T) {
 					r.wantResend(button, "1 map[] map[]", n)
 				}
 				r.wantStates("under_way")
-				shown := again.Options{Copies: true, EndedBy: r.node.Now()}
+				shown := operator.AgainOptions{Copies: true, EndedBy: r.node.Now()}
 				pass(time.Second)
 				tt.end(r, n+1)
 				r.wantStates(tt.state)
 				wantValue(t, "the warning", r.metric("kept_texts") == 1, strings.HasPrefix(tt.state, "can"))
 				if !byClient {
-					r.wantResend(again.Options{}, "0 map[resent:1] map[]", n)
+					r.wantResend(operator.AgainOptions{}, "0 map[resent:1] map[]", n)
 					r.wantResend(shown, "0 map[resent:1] map[]", n)
 				}
 				r.wantResend(button, tt.got+" map[]", n)
@@ -232,7 +233,7 @@ func TestDiscardCoversOlderDuplicatesAndCopies(t *testing.T) {
 		r.discard(0, shown, 99)
 		r.wantStates("discarded/discarded= discarded/discarded= needs_template/no_template")
 		r.putKept("", labTemplate)
-		r.wantResend(again.Options{}, "0 map[discarded:2] map[]", older, shown)
+		r.wantResend(operator.AgainOptions{}, "0 map[discarded:2] map[]", older, shown)
 		r.wantResend(button, "1 map[] map[]", later)
 		r.discard(0, later)
 		r.reportFailure(later+1, "110")

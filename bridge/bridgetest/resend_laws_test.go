@@ -7,8 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"smppbridge/bridge"
-	"smppbridge/bridge/feature/again"
+	"smppbridge/bridge/operator"
 	"smppbridge/smpp"
 	"smppbridge/store"
 )
@@ -120,7 +119,7 @@ func (s *resendStage) play(step sceneStep) {
 		s.failWaiting(s.choose(step, func(st store.Status) bool { return st.Action.Sends() })...)
 	case "resend":
 		failed := s.choose(step, func(st store.Status) bool { return st.Ending.HasFailed() && !st.Resent })
-		s.resendCount(again.Options{Copies: true}, failed...)
+		s.resendCount(operator.AgainOptions{Copies: true}, failed...)
 	case "stop":
 		s.stop()
 	case "late-report":
@@ -135,7 +134,7 @@ func (s *resendStage) play(step sceneStep) {
 func (s *resendStage) stop() {
 	waits := func(st store.Status) bool { return st.Action.Sends() }
 	own := slices.DeleteFunc(s.choose(nil, waits), func(n store.Number) bool { return s.status(n).Action == store.ActionCopy })
-	_, err := s.CancelMany(s.t.Context(), bridge.Selection{Account: "any", Copies: true}, false)
+	_, err := s.CancelMany(s.t.Context(), operator.Selection{Account: "any", Copies: true}, false)
 	pass(time.Second)
 	if left := s.choose(nil, waits); err != nil || !slices.Equal(left, own) {
 		s.broken[lawStopsOnlyCopies] = fmt.Sprint("messages ", left, " wait instead of ", own, ": ", err)
@@ -229,6 +228,6 @@ func TestOneResubmitStandsForAllEqualReminders(t *testing.T) {
 		e, now := r.bind("any", smpp.Transmitter), r.node.Now()
 		r.failWaiting(e.accepted("hello", scheduled(now.Add(time.Hour))), e.accepted("hello", scheduled(now.Add(2*time.Hour))))
 		e.accepted("hello", scheduled(now.Add(time.Hour)))
-		r.wantResend(again.Options{}, "0 map[resent:2] map[]", 1, 2)
+		r.wantResend(operator.AgainOptions{}, "0 map[resent:2] map[]", 1, 2)
 	})
 }

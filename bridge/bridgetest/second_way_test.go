@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"smppbridge/bridge"
-	"smppbridge/bridge/feature/again"
+	"smppbridge/bridge/operator"
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/provider"
 	"smppbridge/bridge/state/statetest"
@@ -48,7 +48,7 @@ func TestSecondWayDeliversAfterTheFirstSMSFailed(t *testing.T) {
 		httpState := func() string { return r.request("shop", "GET messages/"+n.String(), "", 200, 0).Data.Phones[0].State }
 		pass(19 * time.Second)
 		wantRecipients(t, r.api, 1)
-		if got, err := r.CancelMany(t.Context(), bridge.Selection{Account: "quick", Class: "otp"}, false); err != nil || got.Messages != 0 {
+		if got, err := r.CancelMany(t.Context(), operator.Selection{Account: "quick", Class: "otp"}, false); err != nil || got.Messages != 0 {
 			t.Errorf("CancelMany for another account returned %+v, %v; want no message", got, err)
 		}
 		pass(3 * time.Second)
@@ -137,7 +137,7 @@ func TestSecondWayIsStopped(t *testing.T) {
 		},
 		"operator's cancel": func(r *rig) {
 			for i, want := range []int{1, 1, 0} { // a dry run, the cancel, and a repeat
-				got, err := r.CancelMany(r.t.Context(), bridge.Selection{Account: "shop", Class: "otp", Route: "other"}, i == 0)
+				got, err := r.CancelMany(r.t.Context(), operator.Selection{Account: "shop", Class: "otp", Route: "other"}, i == 0)
 				if err != nil || got.Messages != want {
 					r.t.Errorf("CancelMany %d returned %+v, %v; want %d messages", i, got, err, want)
 				}
@@ -187,7 +187,7 @@ func TestDryRunLeavesTheSecondSMSOfARealCode(t *testing.T) {
 		pass(time.Second)
 		r.putPolicy(replaceOne(t, secondWayPolicy, "20s", "20s, dry_run: true"))
 		pass(time.Second)
-		got, err := r.CancelMany(t.Context(), bridge.Selection{Account: "shop"}, true)
+		got, err := r.CancelMany(t.Context(), operator.Selection{Account: "shop"}, true)
 		wantValue(t, "messages to cancel, and error", fmt.Sprint(got.Messages, err), "1 <nil>")
 	})
 }
@@ -283,7 +283,7 @@ func TestSecondWayGetsNoThirdCopy(t *testing.T) {
 			r.reportFailure(pair[0], "101")
 			for range 2 {
 				wantValue(t, "id of the repeated request", submit(), id)
-				if got, err := r.Again.Resend(t.Context(), pair[:], again.Options{Copies: true}); err != nil || got.Count != 0 {
+				if got, err := r.Again.Resend(t.Context(), pair[:], operator.AgainOptions{Copies: true}); err != nil || got.Count != 0 {
 					t.Errorf("Resend = %+v, %v; want no copy", got, err)
 				}
 				r.report(pair[1])

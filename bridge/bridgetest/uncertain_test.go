@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"smppbridge/bridge"
+	"smppbridge/bridge/operator"
 	"smppbridge/bridge/provider"
 	"smppbridge/smpp"
 	"smppbridge/store"
@@ -26,7 +27,7 @@ func TestUncertainIsListed(t *testing.T) {
 			t.Fatalf("listed messages = %d, total = %d (%v); want 2 and 2", len(list), total, err)
 		}
 		now := r.node.Now()
-		for i, want := range []bridge.Uncertain{
+		for i, want := range []operator.Uncertain{
 			{MessageID: first.String(), SystemID: "any", Phone: "139****0001", Class: "notice", Template: "SMS_2", Then: "resend", Number: uint64(first)},
 			{MessageID: second.String(), SystemID: "otp", Phone: "139****0002", Class: "otp", Template: "SMS_1", Then: "report", Number: uint64(second)},
 		} {
@@ -67,7 +68,7 @@ func inCancel(t *testing.T, f func(t *testing.T, r *rig, e *esme)) {
 }
 
 // count returns the number of messages that s selects.
-func (r *rig) count(s bridge.Selection) int {
+func (r *rig) count(s operator.Selection) int {
 	r.t.Helper()
 	got, err := r.CancelMany(r.t.Context(), s, true)
 	if err != nil || got.Cancelled != 0 {
@@ -84,26 +85,26 @@ func TestCancelManyCounts(t *testing.T) {
 		e.submits("知hello", 5)
 		e.accepted("知hel", udh8(1, 2, 1)) // a long message that stays incomplete
 		for _, tt := range []struct {
-			s    bridge.Selection
+			s    operator.Selection
 			want int
 		}{
-			{bridge.Selection{Account: "any"}, 613},
-			{bridge.Selection{Account: "any", Template: "SMS_2"}, 605},
-			{bridge.Selection{Account: "any", Class: "many"}, 7},
-			{bridge.Selection{Account: "any", Template: "SMS_2", Class: "many"}, 0},
-			{bridge.Selection{Account: "any", Before: half}, 607},
+			{operator.Selection{Account: "any"}, 613},
+			{operator.Selection{Account: "any", Template: "SMS_2"}, 605},
+			{operator.Selection{Account: "any", Class: "many"}, 7},
+			{operator.Selection{Account: "any", Template: "SMS_2", Class: "many"}, 0},
+			{operator.Selection{Account: "any", Before: half}, 607},
 			// Selection.Route matches a message only if it has no other route. The account
 			// "any" has several routes.
-			{bridge.Selection{Account: "any", Route: "a1"}, 0},
-			{bridge.Selection{Account: "main", Route: "a1"}, 3},
-			{bridge.Selection{Account: "main", Route: "b1"}, 0},
-			{bridge.Selection{Account: "one"}, 0},
+			{operator.Selection{Account: "any", Route: "a1"}, 0},
+			{operator.Selection{Account: "main", Route: "a1"}, 3},
+			{operator.Selection{Account: "main", Route: "b1"}, 0},
+			{operator.Selection{Account: "one"}, 0},
 		} {
 			if got := r.count(tt.s); got != tt.want {
 				t.Errorf("%+v: %d messages, want %d", tt.s, got, tt.want)
 			}
 		}
-		for _, bad := range []bridge.Selection{{}, {Template: "SMS_2"}, {Account: "nobody"}, {Account: "any", Template: "SMS_9"},
+		for _, bad := range []operator.Selection{{}, {Template: "SMS_2"}, {Account: "nobody"}, {Account: "any", Template: "SMS_9"},
 			{Account: "any", Class: "none"}, {Account: "any", Route: "nowhere"}} {
 			if got, err := r.CancelMany(t.Context(), bad, false); err == nil {
 				t.Errorf("CancelMany(%+v) = %+v, want an error", bad, got)
@@ -117,7 +118,7 @@ func TestCancelManyCounts(t *testing.T) {
 func TestCancelMany(t *testing.T) {
 	inCancel(t, func(t *testing.T, r *rig, e *esme) {
 		e.accepted("知hel", udh8(1, 2, 1))
-		got, err := r.CancelMany(t.Context(), bridge.Selection{Account: "any", Template: "SMS_2"}, false)
+		got, err := r.CancelMany(t.Context(), operator.Selection{Account: "any", Template: "SMS_2"}, false)
 		if err != nil || got.Messages != 600 || got.Cancelled != 600 || got.Before.IsZero() {
 			t.Fatalf("unexpected result of CancelMany: %+v, %v", got, err)
 		}
@@ -129,7 +130,7 @@ func TestCancelMany(t *testing.T) {
 		if text := p.(*smpp.DeliverSM).ShortMessage; !strings.Contains(text, "stat:DELETED") {
 			t.Errorf("unexpected receipt: %q", text)
 		}
-		if got, err := r.CancelMany(t.Context(), bridge.Selection{Account: "any", Template: "SMS_2"}, false); err != nil || got.Messages != 0 {
+		if got, err := r.CancelMany(t.Context(), operator.Selection{Account: "any", Template: "SMS_2"}, false); err != nil || got.Messages != 0 {
 			t.Errorf("second CancelMany = %+v, %v; want no selected messages", got, err)
 		}
 		r.Resume()
@@ -137,10 +138,10 @@ func TestCancelMany(t *testing.T) {
 		if two, three := r.callsOf("SMS_2"), r.callsOf("SMS_3"); two != 3 || three != 7 {
 			t.Errorf("sent %d messages with the template SMS_2 and %d with SMS_3, want 3 and 7", two, three)
 		}
-		if got := r.count(bridge.Selection{Account: "any"}); got != 1 { // the incomplete long message remains
+		if got := r.count(operator.Selection{Account: "any"}); got != 1 { // the incomplete long message remains
 			t.Errorf("waiting messages = %d, want 1", got)
 		}
-		if got, err := r.CancelMany(t.Context(), bridge.Selection{Account: "any"}, false); err != nil || got.Cancelled != 1 {
+		if got, err := r.CancelMany(t.Context(), operator.Selection{Account: "any"}, false); err != nil || got.Cancelled != 1 {
 			t.Errorf("CancelMany for the incomplete message = %+v, %v; want 1 cancelled", got, err)
 		}
 	})
@@ -164,7 +165,7 @@ func TestCancelManyOrSent(t *testing.T) {
 		for len(r.api.called()) < 50 {
 			pass(10 * time.Millisecond)
 		}
-		got, err := r.CancelMany(t.Context(), bridge.Selection{Account: "any"}, false)
+		got, err := r.CancelMany(t.Context(), operator.Selection{Account: "any"}, false)
 		if err != nil || got.Cancelled == 0 || got.Cancelled > got.Messages {
 			t.Fatalf("unexpected result of CancelMany: %+v, %v", got, err)
 		}

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"smppbridge/bridge"
+	"smppbridge/bridge/operator"
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/provider"
 	"smppbridge/smpp"
@@ -22,7 +22,7 @@ func (r *rig) wantWaits(n store.Number, want string) {
 	r.t.Helper()
 	w, err := r.Where(r.t.Context(), n.String())
 	var list []string
-	for _, x := range *cmp.Or(w.Waits, new([]bridge.Wait)) {
+	for _, x := range *cmp.Or(w.Waits, new([]operator.Wait)) {
 		list = append(list, strings.TrimSpace(x.Reason+" "+x.Route+" "+x.Code))
 	}
 	if got := strings.Join(list, ", "); err != nil || got != want || len(list) > 0 && w.WaitsFor != (*w.Waits)[0].Reason {
@@ -118,7 +118,7 @@ func TestWhereNamesArrearsAfterABackupRejects(t *testing.T) {
 		r.Resume()
 		codes := r.bind("any", smpp.Transmitter).submits("码1234", 12)
 		pass(30 * time.Second)
-		namesArrears := func(w bridge.Wait) bool { return w.Route == "a1" && w.Code == arrears }
+		namesArrears := func(w operator.Wait) bool { return w.Route == "a1" && w.Code == arrears }
 		for _, n := range codes {
 			w, err := r.Where(t.Context(), n.String())
 			if err != nil || w.Waits == nil || !slices.ContainsFunc(*w.Waits, namesArrears) {

@@ -374,8 +374,8 @@ func TestRouteStatusCountsSinceTheLastAcceptance(t *testing.T) {
 			t.Helper()
 			routes, _ := d.Routes()
 			for _, got := range routes {
-				if got.Name == "a1" && (!got.Calls.FirstFailure.Equal(since) || got.stillRefused != want) {
-					t.Fatalf("first failure = %v, refused = %t; want %v and %t", got.Calls.FirstFailure, got.stillRefused, since, want)
+				if got.Name == "a1" && (!got.Calls.FirstFailure.Equal(since) || got.Refused != want) {
+					t.Fatalf("first failure = %v, refused = %t; want %v and %t", got.Calls.FirstFailure, got.Refused, since, want)
 				}
 			}
 		}

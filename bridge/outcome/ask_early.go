@@ -7,16 +7,11 @@ import (
 	"sync"
 	"time"
 
+	"smppbridge/bridge/operator"
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/state"
 	"smppbridge/configs"
 	"smppbridge/store"
-)
-
-// These values say how a route's delivery reports arrive.
-const (
-	ReportsPushed = "pushed" // by the provider's push, a queue or a message centre's session
-	ReportsAsked  = "asked"  // only as answers to the leader's queries
 )
 
 const (
@@ -50,21 +45,21 @@ func (o *Outcomes) ReportSources() map[string]string {
 
 func (s *reportSources) pushedWithin(route string, d time.Duration) bool {
 	r, ok := s.node.Store.Record(spaceReports, route)
-	return ok && string(r.Value) != ReportsAsked && s.node.Clock().Sub(store.FromMillis(r.At)) < d
+	return ok && string(r.Value) != operator.ReportsAsked && s.node.Clock().Sub(store.FromMillis(r.At)) < d
 }
 
 func (s *reportSources) notePush(route string) {
 	if !s.pushedWithin(route, renewPushed) {
 		// The store keeps the time of an unchanged record, so the value must change.
-		s.write(route, ReportsPushed+" "+s.node.Clock().UTC().Format(time.RFC3339))
+		s.write(route, operator.ReportsPushed+" "+s.node.Clock().UTC().Format(time.RFC3339))
 	}
 }
 
 // noteAnswer records that a query found a result. One lost report among pushed ones changes nothing.
 func (s *reportSources) noteAnswer(route string) {
 	r, _ := s.node.Store.Record(spaceReports, route)
-	if route != configs.RouteDryRun && string(r.Value) != ReportsAsked && !s.pushedWithin(route, trustPushed) {
-		s.write(route, ReportsAsked)
+	if route != configs.RouteDryRun && string(r.Value) != operator.ReportsAsked && !s.pushedWithin(route, trustPushed) {
+		s.write(route, operator.ReportsAsked)
 	}
 }
 

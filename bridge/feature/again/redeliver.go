@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"smppbridge/bridge/operator"
 	"smppbridge/bridge/state"
 	"smppbridge/store"
 )
@@ -22,10 +23,10 @@ const (
 
 // Redeliver sends the receipts of the given messages again, by putting them back into the
 // outbox. After an error, the result reports the progress so far.
-func (r *Repeater) Redeliver(ctx context.Context, numbers []store.Number, o Options) (Result, error) {
+func (r *Repeater) Redeliver(ctx context.Context, numbers []store.Number, o operator.AgainOptions) (operator.AgainResult, error) {
 	req, err := r.begin(ctx, o)
 	if err != nil {
-		return Result{}, fmt.Errorf("redeliver: %w", err)
+		return operator.AgainResult{}, fmt.Errorf("redeliver: %w", err)
 	}
 	repeated, err := req.repeatedParts(ctx, numbers)
 	numbers = slices.Concat(numbers, repeated)

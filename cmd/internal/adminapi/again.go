@@ -1,8 +1,8 @@
 package adminapi
 
 import (
-	"smppbridge/bridge/feature/again"
 	"smppbridge/bridge/journal"
+	"smppbridge/bridge/operator"
 )
 
 // MaxAgainList is the maximum length of AgainRequest.Phones and AgainRequest.IDs.
@@ -17,12 +17,12 @@ type AgainRequest struct {
 	// Phones or IDs select the messages that match one of their entries, and the other filters.
 	Phones []string `json:"phones,omitempty"`
 	IDs    []string `json:"ids,omitempty"`
-	again.Options
+	operator.AgainOptions
 }
 
 // Again is the response to an AgainRequest.
 type Again struct {
-	again.Result
+	operator.AgainResult
 	Missing []journal.Gap `json:"missing"`
 	// Behind is how many seconds the journal lags. The newest messages were then not selected.
 	Behind float64 `json:"behind_seconds,omitempty"`

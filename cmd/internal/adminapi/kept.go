@@ -3,13 +3,13 @@ package adminapi
 import (
 	"time"
 
-	"smppbridge/bridge/feature/again"
 	"smppbridge/bridge/feature/billing"
+	"smppbridge/bridge/operator"
 	"smppbridge/store"
 	"smppbridge/store/errcode"
 )
 
-// These are the states of a kept text, as in [again.KeptText]. In the first three, it waits.
+// These are the states of a kept text, as in again.KeptText. In the first three, it waits.
 const (
 	KeptNeedsTemplate = "needs_template"
 	KeptCanBeSent     = "can_be_sent"
@@ -33,11 +33,6 @@ type KeptState struct {
 	Err      string `json:"err,omitempty"`      // of the last copy or repeat, which has failed
 	// ForeignErr is true if Err is an upstream SMSC's own.
 	ForeignErr bool `json:"foreign_err,omitempty"`
-}
-
-// KeptStateOf returns the state of a text.
-func KeptStateOf(t *again.KeptText) KeptState {
-	return KeptState{State: t.State, Reason: t.Reason, Template: t.Template, Variable: t.Variable, Err: t.Err, ForeignErr: t.ForeignErr}
 }
 
 // Cause returns the errcode.Cause of the failure.
@@ -75,7 +70,7 @@ type KeptRequest struct {
 
 // Kept is the response to a KeptRequest.
 type Kept struct {
-	again.Result
+	operator.AgainResult
 	// Unsent is the number of all kept texts that waited when the request began. DeletedAt is when the
 	// first of them is lost.
 	Unsent    int       `json:"unsent"`

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"smppbridge/bridge"
 	"smppbridge/bridge/dispatch"
+	"smppbridge/bridge/operator"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/alerts"
 	"smppbridge/cmd/internal/wording"
@@ -112,6 +112,6 @@ func (s *Server) heldSince(ctx context.Context, account string) (since time.Time
 }
 
 // isIntended reports whether a message would also wait if the routes and the cluster worked.
-func isIntended(w bridge.Wait) bool {
+func isIntended(w operator.Wait) bool {
 	return slices.Contains([]string{"hours", "budget", "account_paused", "template_paused", "prefix_paused", "sending_paused"}, w.Reason)
 }

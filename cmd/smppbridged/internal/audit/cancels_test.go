@@ -4,8 +4,8 @@ import (
 	"testing"
 	"time"
 
-	"smppbridge/bridge"
 	"smppbridge/bridge/journal"
+	"smppbridge/bridge/operator"
 	"smppbridge/cluster/testdata/faketime"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/store"
@@ -69,8 +69,8 @@ func TestCancellerOfAMessageThatEndsLate(t *testing.T) {
 		want string
 	}{
 		{adminapi.Message{}, "client/"},
-		{adminapi.Message{Where: bridge.Where{Tries: 1, RetryCancelled: true}}, "operator/li"},
-		{adminapi.Message{Where: bridge.Where{Tries: 1}}, "/"},
+		{adminapi.Message{Where: operator.Where{Tries: 1, RetryCancelled: true}}, "operator/li"},
+		{adminapi.Message{Where: operator.Where{Tries: 1}}, "/"},
 		{adminapi.Message{Steps: []journal.Event{{Why: store.ReasonHeld.String()}}}, "/"},
 	} {
 		c.m.SystemID = "shop"

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"smppbridge/bridge/feature/again"
+	"smppbridge/bridge/operator"
 	"smppbridge/bridge/policy"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/policytext"
@@ -167,6 +167,6 @@ func sendKept(r *request) error {
 	if err != nil {
 		return keptError(r, r.PathValue("id"), err)
 	}
-	left := againNotes(r, adminapi.Again{Result: again.Result{Left: done.Left}}) // The list has the skipped texts.
+	left := againNotes(r, adminapi.Again{AgainResult: operator.AgainResult{Left: done.Left}}) // The list has the skipped texts.
 	return showKept(r, keptView{Heading: r.t("kept.done", done.Count), Notes: left}, adminapi.KeptQuery{})
 }

@@ -9,7 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"smppbridge/bridge/dispatch"
+	"smppbridge/bridge/operator"
 	"smppbridge/bridge/provider/aliyun"
 	"smppbridge/bridge/state"
 	"smppbridge/cmd/internal/accounterror"
@@ -84,7 +84,7 @@ func (w *sendWatch) noteAccepted(route string) {
 }
 
 // suspect returns the fault of this node that could explain a route's stuck messages, or unknown.
-func (m *Monitor) suspect(r dispatch.RouteStatus, previousLook time.Time) result {
+func (m *Monitor) suspect(r operator.RouteStatus, previousLook time.Time) result {
 	c := r.Calls
 	refusal, _ := accounterror.Of(c.Code)
 	switch {
@@ -110,7 +110,7 @@ func (m *Monitor) canTry(route string) bool {
 }
 
 // yieldRoute hands the leadership to a voter that may be able to send on a route.
-func (m *Monitor) yieldRoute(ctx context.Context, r dispatch.RouteStatus, fault result) {
+func (m *Monitor) yieldRoute(ctx context.Context, r operator.RouteStatus, fault result) {
 	working, allTriable := m.routesInUse()
 	fit := m.fitVoters(ctx, append(working, r.Name))
 	search := m.currentSearch().validAt(m.Cluster.Now())
@@ -188,8 +188,8 @@ func (m *Monitor) reaches(ctx context.Context, route string) bool {
 }
 
 // passOn transfers the leadership, unless one of the last calls in flight was accepted.
-func (m *Monitor) passOn(ctx context.Context, member string, r dispatch.RouteStatus, fault result) error {
-	stillStuck := func(now dispatch.RouteStatus) bool { return now.Name == r.Name && now.Calls.Stuck }
+func (m *Monitor) passOn(ctx context.Context, member string, r operator.RouteStatus, fault result) error {
+	stillStuck := func(now operator.RouteStatus) bool { return now.Name == r.Name && now.Calls.Stuck }
 	if !slices.ContainsFunc(m.Routes(), stillStuck) {
 		return errRouteWorks
 	}

@@ -9,7 +9,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus/testutil"
 
-	"smppbridge/bridge/dispatch"
+	"smppbridge/bridge/operator"
 	"smppbridge/bridge/provider/sim/aliyunsim"
 	"smppbridge/cluster/clustertest"
 	"smppbridge/cluster/testdata/faketime"
@@ -52,11 +52,11 @@ func (r *trio) transfer(id string) {
 }
 
 // look shows the routes to the leader once. It checks the next leader, and the members with a fault.
-func (r *trio) look(wantLeader, wantFaults string, routes ...dispatch.RouteStatus) {
+func (r *trio) look(wantLeader, wantFaults string, routes ...operator.RouteStatus) {
 	r.t.Helper()
 	m := r.monitors[r.cluster.Leader()]
 	r.cluster.Eventually("contact with both voters", func() bool { return len(m.otherVoters()) == 2 })
-	m.Routes = func() []dispatch.RouteStatus { return routes }
+	m.Routes = func() []operator.RouteStatus { return routes }
 	term, cancel := context.WithCancel(r.t.Context())
 	defer cancel()
 	go func() { // ends with the term or the look
@@ -96,19 +96,19 @@ func (r *trio) fail(fault aliyunsim.Fault, members ...int) {
 	}
 }
 
-func refused(code string) dispatch.RouteStatus {
+func refused(code string) operator.RouteStatus {
 	now := time.Now()
-	return dispatch.RouteStatus{Name: "main", Calls: dispatch.RecentCalls{FirstFailure: now.Add(-failsFor), LastFailure: now, Code: code, Stuck: true}}
+	return operator.RouteStatus{Name: "main", Calls: operator.RecentCalls{FirstFailure: now.Add(-failsFor), LastFailure: now, Code: code, Stuck: true}}
 }
 
-func unanswered() dispatch.RouteStatus {
+func unanswered() operator.RouteStatus {
 	r := refused("timeout")
 	r.Calls.Outage = true
 	return r
 }
 
-func accepted(route string, ago time.Duration) dispatch.RouteStatus {
-	return dispatch.RouteStatus{Name: route, Calls: dispatch.RecentCalls{AcceptedAt: time.Now().Add(-ago)}}
+func accepted(route string, ago time.Duration) operator.RouteStatus {
+	return operator.RouteStatus{Name: route, Calls: operator.RecentCalls{AcceptedAt: time.Now().Add(-ago)}}
 }
 
 func TestLeadershipReturnsAndStaysForAnHour(t *testing.T) {
@@ -150,18 +150,18 @@ func TestSuspects(t *testing.T) {
 		m := r.monitors[0]
 		for _, tt := range []struct {
 			name      string
-			route     dispatch.RouteStatus
-			change    func(*dispatch.RouteStatus)
+			route     operator.RouteStatus
+			change    func(*operator.RouteStatus)
 			searching bool
 			want      result
 		}{
 			{name: "denied", route: refused(denied), want: sendsRefused},
 			{name: "no credit", route: refused("isv.AMOUNT_NOT_ENOUGH")},
 			{name: "no answer", route: unanswered(), want: apiUnreachable},
-			{name: "messages leave", route: refused(denied), change: func(r *dispatch.RouteStatus) { r.Calls.Stuck = false }},
-			{name: "another kind of route", route: unanswered(), change: func(r *dispatch.RouteStatus) { r.Name = "centre" }},
-			{name: "a new outage", route: unanswered(), change: func(r *dispatch.RouteStatus) { r.Calls.FirstFailure = time.Now().Add(time.Hour) }},
-			{name: "an old refusal", route: refused(denied), change: func(r *dispatch.RouteStatus) {
+			{name: "messages leave", route: refused(denied), change: func(r *operator.RouteStatus) { r.Calls.Stuck = false }},
+			{name: "another kind of route", route: unanswered(), change: func(r *operator.RouteStatus) { r.Name = "centre" }},
+			{name: "a new outage", route: unanswered(), change: func(r *operator.RouteStatus) { r.Calls.FirstFailure = time.Now().Add(time.Hour) }},
+			{name: "an old refusal", route: refused(denied), change: func(r *operator.RouteStatus) {
 				r.Calls.FirstFailure, r.Calls.LastFailure = time.Now().Add(-3*time.Hour), time.Now().Add(-2*time.Hour)
 			}},
 			{name: "one refusal", route: refused(denied), change: once},
@@ -180,7 +180,7 @@ func TestSuspects(t *testing.T) {
 	})
 }
 
-func once(r *dispatch.RouteStatus) { r.Calls.FirstFailure = r.Calls.LastFailure }
+func once(r *operator.RouteStatus) { r.Calls.FirstFailure = r.Calls.LastFailure }
 
 func TestSuccessorMustServeTheOtherRoutes(t *testing.T) {
 	faketime.Test(t, func(t *testing.T) {
@@ -258,11 +258,11 @@ func TestNoHandoverAfterALateSuccessOrARefusedTransfer(t *testing.T) {
 	faketime.Test(t, func(t *testing.T) {
 		r := newTrio(t)
 		m := r.monitors[0]
-		m.Routes = func() []dispatch.RouteStatus { return []dispatch.RouteStatus{accepted("main", 0)} }
+		m.Routes = func() []operator.RouteStatus { return []operator.RouteStatus{accepted("main", 0)} }
 		if err := m.passOn(t.Context(), "n2", refused(denied), sendsRefused); err != errRouteWorks {
 			t.Errorf("handover after an accepted call = %v, want %v", err, errRouteWorks)
 		}
-		m.Routes = func() []dispatch.RouteStatus { return []dispatch.RouteStatus{refused(denied)} }
+		m.Routes = func() []operator.RouteStatus { return []operator.RouteStatus{refused(denied)} }
 		err := m.passOn(t.Context(), "n9", refused(denied), sendsRefused)
 		if s := m.currentSearch(); err == nil || len(s.GaveUp) > 0 {
 			t.Errorf("handover to no member = %v, search = %+v; want an error, and no member that gave up", err, s)
@@ -328,14 +328,14 @@ func TestRefusedMemberIsNamedOnlyWithEvidence(t *testing.T) {
 			name       string
 			age        time.Duration // of the handover
 			refusedAgo time.Duration
-			seen       []dispatch.RouteStatus // by the successor
+			seen       []operator.RouteStatus // by the successor
 			want       float64
 		}{
 			{name: "no member has sent"},
-			{name: "the successor sends", seen: []dispatch.RouteStatus{accepted("main", 0)}, want: 1},
-			{name: "it was refused too", seen: []dispatch.RouteStatus{single, accepted("main", 0)}},
-			{name: "it sends much later", age: searchLasts, seen: []dispatch.RouteStatus{accepted("main", 0)}},
-			{name: "a day has passed", refusedAgo: refusalLasts, seen: []dispatch.RouteStatus{accepted("main", 0)}},
+			{name: "the successor sends", seen: []operator.RouteStatus{accepted("main", 0)}, want: 1},
+			{name: "it was refused too", seen: []operator.RouteStatus{single, accepted("main", 0)}},
+			{name: "it sends much later", age: searchLasts, seen: []operator.RouteStatus{accepted("main", 0)}},
+			{name: "a day has passed", refusedAgo: refusalLasts, seen: []operator.RouteStatus{accepted("main", 0)}},
 		} {
 			first.setSendFault("main", sendsRefused)
 			first.refusedAt = first.refusedAt.Add(-tt.refusedAgo)
@@ -343,7 +343,7 @@ func TestRefusedMemberIsNamedOnlyWithEvidence(t *testing.T) {
 			second.adopt(first.currentSearch())
 			w := &sendWatch{Monitor: second}
 			for _, route := range tt.seen {
-				second.Routes = func() []dispatch.RouteStatus { return []dispatch.RouteStatus{route} }
+				second.Routes = func() []operator.RouteStatus { return []operator.RouteStatus{route} }
 				w.look(t.Context())
 			}
 			first.adopt(second.currentSearch())

@@ -25,6 +25,11 @@ const (
 // agesInHours are the ages up to which an admin can choose to send. The last stands for any age.
 var agesInHours = []int{1, 6, 24, 3 * 24, 7 * 24, 30 * 24, 0}
 
+// StateOf returns the state of a text.
+func StateOf(t *again.KeptText) adminapi.KeptState {
+	return adminapi.KeptState{State: t.State, Reason: t.Reason, Template: t.Template, Variable: t.Variable, Err: t.Err, ForeignErr: t.ForeignErr}
+}
+
 // Count returns a list without its ages and wordings.
 func Count(texts []again.KeptText) adminapi.KeptList {
 	list := adminapi.KeptList{States: map[string]int{}}
@@ -33,7 +38,7 @@ func Count(texts []again.KeptText) adminapi.KeptList {
 		if t.Duplicate {
 			continue
 		}
-		if list.States[t.State]++; !adminapi.KeptStateOf(t).Waits() {
+		if list.States[t.State]++; !StateOf(t).Waits() {
 			continue
 		}
 		if list.Waiting++; list.Waiting == 1 || t.LostAt.Before(list.LostAt) {
@@ -48,7 +53,7 @@ func List(texts []again.KeptText, q adminapi.KeptQuery, templates []configs.Temp
 	var shown []*again.KeptText
 	for i := range texts {
 		t := &texts[i]
-		waits := adminapi.KeptStateOf(t).Waits() && !t.Duplicate
+		waits := StateOf(t).Waits() && !t.Duplicate
 		isNamedAndReadable := len(q.Numbers) > 0 && t.Phone != ""
 		if waits || isNamedAndReadable {
 			shown = append(shown, t)
@@ -116,7 +121,7 @@ func groupsOf(texts []*again.KeptText, templates []configs.Template, ownEntry ma
 	}
 	groups := make([]group, len(texts))
 	for i, t := range texts {
-		groups[i] = group{KeptState: adminapi.KeptStateOf(t), wording: wordings[i]}
+		groups[i] = group{KeptState: StateOf(t), wording: wordings[i]}
 		if ownEntry[t.Text] {
 			groups[i].wording = t.Text
 			groups[i].sameText = true

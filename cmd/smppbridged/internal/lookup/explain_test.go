@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
-	"smppbridge/bridge"
 	"smppbridge/bridge/journal"
+	"smppbridge/bridge/operator"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/smppbridged/internal/audit"
 	"smppbridge/configs"
@@ -37,7 +37,7 @@ func TestWaitedFor(t *testing.T) {
 		{14, 15, "call", "sending_paused"},
 		{17, 18, "ended", "template_paused typo"},
 	} {
-		m := adminapi.Message{Where: bridge.Where{SystemID: "shop", Template: "SMS_1", AcceptedAt: at(c.accepted)},
+		m := adminapi.Message{Where: operator.Where{SystemID: "shop", Template: "SMS_1", AcceptedAt: at(c.accepted)},
 			Steps: []journal.Event{{Step: c.step, At: at(c.left)}}}
 		reasons, pauseReasons := explainDelays(&m, m.AcceptedAt, func() []audit.Pause { return pauses }, configs.PromotionHours)
 		if got := strings.Join(append(reasons, pauseReasons...), " "); got != c.want {
@@ -48,7 +48,7 @@ func TestWaitedFor(t *testing.T) {
 
 func TestPromptMessageReadsNeitherPausesNorHours(t *testing.T) {
 	now, reads := time.Now(), 0
-	m := adminapi.Message{Where: bridge.Where{AcceptedAt: now}, Steps: []journal.Event{{Step: "call", At: now.Add(minDelay / 2)}}}
+	m := adminapi.Message{Where: operator.Where{AcceptedAt: now}, Steps: []journal.Event{{Step: "call", At: now.Add(minDelay / 2)}}}
 	explainDelays(&m, m.AcceptedAt, func() []audit.Pause { reads++; return nil }, func() configs.Hours { reads++; return configs.PromotionHours() })
 	if reads != 0 {
 		t.Errorf("reads of pauses and hours = %d, want 0", reads)
@@ -74,7 +74,7 @@ func TestPauseDuringAPlannedWaitIsNoCause(t *testing.T) {
 		"expiry after the pause":  {0, []journal.Event{{Step: "ended", At: at(30)}}, ""},
 		"pause, then phone limit": {10, []journal.Event{{Step: "change", At: at(20), NextAt: at(30)}, call(30)}, "route_paused"},
 	} {
-		m := adminapi.Message{Where: bridge.Where{Route: "main"}, Steps: c.steps}
+		m := adminapi.Message{Where: operator.Where{Route: "main"}, Steps: c.steps}
 		reasons, _ := explainDelays(&m, at(c.due), pauses, configs.PromotionHours)
 		if got := strings.Join(reasons, " "); got != c.want {
 			t.Errorf("%s: reasons = %q, want %q", name, got, c.want)
@@ -83,7 +83,7 @@ func TestPauseDuringAPlannedWaitIsNoCause(t *testing.T) {
 }
 
 func TestCurrentPauseKeepsTheCause(t *testing.T) {
-	m := &adminapi.Message{Where: bridge.Where{SystemID: "shop", Template: "SMS_1"}}
+	m := &adminapi.Message{Where: operator.Where{SystemID: "shop", Template: "SMS_1"}}
 	for pause, want := range map[audit.Pause]bool{
 		{Kind: "account", Name: "shop"}:                         true,
 		{Kind: "prefix", Name: "shop:+86138"}:                   true,

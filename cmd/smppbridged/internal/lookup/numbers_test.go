@@ -9,8 +9,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"smppbridge/bridge"
 	"smppbridge/bridge/journal"
+	"smppbridge/bridge/operator"
 	"smppbridge/bridge/state/statetest"
 	"smppbridge/store"
 )
@@ -55,7 +55,7 @@ func TestLagIsNoGapButALostLeaderIs(t *testing.T) {
 		}
 		hold.Release()
 		// The store has lost the open message, so it will never end.
-		a, err := m.addSteps(t.Context(), journal.StepsQuery{MessageID: "0000000001", Wait: true}, bridge.Where{AsOf: time.Now()}, store.ErrNotFound)
+		a, err := m.addSteps(t.Context(), journal.StepsQuery{MessageID: "0000000001", Wait: true}, operator.Where{AsOf: time.Now()}, store.ErrNotFound)
 		if err != nil || a.Progress != "unknown" || !a.Purged || len(a.Missing) != 1 {
 			t.Errorf("message = %+v, error = %v; want a purged one with an unknown result, and a gap", a, err)
 		}

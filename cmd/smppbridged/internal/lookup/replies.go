@@ -9,6 +9,7 @@ import (
 	"smppbridge/bridge/delivery"
 	"smppbridge/bridge/journal"
 	"smppbridge/bridge/journal/refused"
+	"smppbridge/bridge/operator"
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/provider"
 	"smppbridge/cmd/internal/adminapi"
@@ -106,7 +107,7 @@ func joinReplies(uncollected []delivery.Reply, notes []refused.Record) []adminap
 		}
 	}
 	for _, n := range arrivals {
-		state := delivery.ReplyDelivered
+		state := operator.ReplyDelivered
 		if n.Account == store.NoOwner {
 			state = adminapi.ReplyUnknown
 		}

@@ -3,7 +3,7 @@ package node
 import (
 	"context"
 
-	"smppbridge/bridge/dispatch"
+	"smppbridge/bridge/operator"
 	"smppbridge/cmd/smppbridged/internal/fitness"
 	"smppbridge/cmd/smppbridged/internal/policychange"
 )
@@ -13,7 +13,7 @@ func newFitnessMonitor(n *Node) *fitness.Monitor {
 		Config: &n.opts.Node, CallbackSecret: n.opts.CallbackSecret, Credentials: n.opts.Credentials,
 		API: n.Sender, Cluster: n.Cluster, Policy: n.PolicyInUse.Load, MayLead: n.mayLead,
 		Log: n.log, Registerer: n.Registry,
-		Routes: func() []dispatch.RouteStatus {
+		Routes: func() []operator.RouteStatus {
 			routes, _ := n.Bridge.Routes()
 			return routes
 		},

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"smppbridge/bridge/outcome"
+	"smppbridge/bridge/operator"
 	"smppbridge/cmd/internal/policytext"
 )
 
@@ -30,7 +30,7 @@ func TestPollingIsAWarningOnlyBesideAQueue(t *testing.T) {
 		`routes: [{name: r, kind: tencent, tencent: {app_id: "1"}}]`:             OK,
 		`routes: [{name: r, kind: tencent, tencent: {app_id: "1", pull: true}}]`: Warn,
 	} {
-		d := doctor{policy: policytext.Parse([]byte(doc)), sources: map[string]string{"r": outcome.ReportsAsked}}
+		d := doctor{policy: policytext.Parse([]byte(doc)), sources: map[string]string{"r": operator.ReportsAsked}}
 		d.checkReports()
 		if len(d.findings) != 1 || d.findings[0].Result != want {
 			t.Errorf("%s: findings = %v, want one with the result %s", doc, d.findings, want)

@@ -9,7 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"smppbridge/bridge/dispatch"
+	"smppbridge/bridge/operator"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/alerts"
 	"smppbridge/cmd/internal/wording"
@@ -53,7 +53,7 @@ For accounts with "quality: prefer", a second table shows each route's share and
 }
 
 // routeState returns the state of a route's circuit breaker, unless the route is paused.
-func routeState(out io.Writer, words *wording.Language, r *dispatch.RouteStatus) string {
+func routeState(out io.Writer, words *wording.Language, r *operator.RouteStatus) string {
 	if r.Stopped {
 		return cli.StableCell(out, words, words.Text("routes.paused"), "stopped")
 	}
@@ -84,7 +84,7 @@ func printRoutes(out io.Writer, words *wording.Language, a *adminapi.Routes) err
 }
 
 // warnOfFaults prints why the last call of a route failed on its way, and the cure.
-func warnOfFaults(cmd *cobra.Command, routes []dispatch.RouteStatus) {
+func warnOfFaults(cmd *cobra.Command, routes []operator.RouteStatus) {
 	words := cli.TerminalLanguage(cmd)
 	for i := range routes {
 		if r := &routes[i]; r.Fault != "" {

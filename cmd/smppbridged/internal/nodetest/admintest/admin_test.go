@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"smppbridge/bridge"
+	"smppbridge/bridge/operator"
 	"smppbridge/bridge/provider/sim/aliyunsim"
 	"smppbridge/cmd/smppbridged/internal/node"
 	. "smppbridge/cmd/smppbridged/internal/nodetest"
@@ -141,14 +141,14 @@ func TestWhereIsMySMS(t *testing.T) {
 		began := time.Now().Truncate(time.Millisecond)
 		id := c.MustSubmit("+86 139-1234-5678", "private", func(m *smpp.SubmitSM) { m.ValidityPeriod = "000000001000000R" })
 		answered := time.Now()
-		w := Decoded[bridge.Where](s, "/v1/messages/"+id)
+		w := Decoded[operator.Where](s, "/v1/messages/"+id)
 		Want(t, "state", w.State, "accepted")
 		if at := w.ExpiresAt.Add(-10 * time.Minute); at.Before(began) || at.After(answered) {
 			t.Errorf("expiry minus 10 minutes = %v, want between %v and %v", at, began, answered)
 		}
 		s.Bridge.Resume()
 		c.Receipt(id)
-		w = Decoded[bridge.Where](s, "/v1/messages/"+id)
+		w = Decoded[operator.Where](s, "/v1/messages/"+id)
 		Want(t, "message_id", w.MessageID, id)
 		Want(t, "system_id", w.SystemID, "test")
 		Want(t, "phone", w.Phone, "139****5678")

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"smppbridge/bridge"
+	"smppbridge/bridge/operator"
 	"smppbridge/bridge/provider/sim/aliyunsim"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/smppbridged/internal/node"
@@ -36,7 +36,7 @@ func TestPausesEndpoint(t *testing.T) {
 		Want(t, "waiting messages", doc.Brakes[0].Waiting, 2)
 		Want(t, "SMS sent", s.SMSCount(Phone), 0)
 
-		var done bridge.Cancelled
+		var done operator.Cancelled
 		s.MustRequest(http.MethodPost, "/v1/cancel", `{"account":"test","dry_run":true}`, http.StatusOK, &done)
 		Want(t, "messages counted by the dry run", done.Messages, 2)
 		Want(t, "messages cancelled by the dry run", done.Cancelled, 0)
@@ -144,7 +144,7 @@ func TestCancelFindsJustAcceptedMessage(t *testing.T) {
 		c := s.Bind("test", smpp.Transmitter)
 		for i := range 20 {
 			c.MustSubmit(fmt.Sprint(13900000100+i), "private")
-			var done bridge.Cancelled
+			var done operator.Cancelled
 			s.MustRequest(http.MethodPost, "/v1/cancel", `{"account":"test"}`, http.StatusOK, &done)
 			Want(t, "cancelled messages", done.Cancelled, 1)
 		}

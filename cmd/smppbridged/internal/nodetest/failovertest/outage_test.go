@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"smppbridge/bridge/dispatch"
+	"smppbridge/bridge/operator"
 	"smppbridge/bridge/provider/aliyun"
 	"smppbridge/bridge/provider/sim/aliyunsim"
 	"smppbridge/cmd/smppbridged/internal/node"
@@ -94,7 +94,7 @@ func (r *failover) policy(doc []byte, timeout time.Duration) []byte {
 }
 
 // routes returns the status of each route.
-func (r *failover) routes() []dispatch.RouteStatus {
+func (r *failover) routes() []operator.RouteStatus {
 	r.T.Helper()
 	list, ok := r.Bridge.Routes()
 	if !ok {
