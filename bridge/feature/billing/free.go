@@ -3,7 +3,6 @@ package billing
 import (
 	"cmp"
 	"errors"
-	"fmt"
 
 	"smppbridge/configs"
 	"smppbridge/store"
@@ -73,31 +72,23 @@ func (p *Prices) anySince(version uint64, meets func(terms) bool) bool {
 // termsOf returns the terms of a version that the store has applied. They are empty if the
 // version cannot be read. The caller holds p.mu.
 func (p *Prices) termsOf(version uint64) terms {
-	if t, ok := p.terms[version]; ok {
-		return t
-	}
-	stored, err := p.store.PolicyVersion(version)
+	t, err := p.terms.Get(version)
 	if errors.Is(err, store.ErrNotFound) {
 		p.deleted = max(p.deleted, version)
 	}
-	if err != nil {
-		return terms{}
-	}
+	return t
+}
+
+func extractTerms(_ uint64, doc *configs.Policy) terms {
 	t := terms{kinds: map[string]string{}, numbers: map[string]string{}}
-	if doc, err := configs.ParseStoredPolicy(fmt.Sprintf("policy version %d", version), stored.Doc); err == nil {
-		for i := range doc.Routes {
-			t.kinds[doc.Routes[i].Name] = doc.Routes[i].Kind
-		}
-		for _, o := range doc.Outcomes {
-			t.failsWith000 = t.failsWith000 || o.Err == errcode.None
-		}
-		for _, tmpl := range doc.Templates {
-			t.numbers[tmpl.Code] = cmp.Or(tmpl.Numbers, doc.Classes[tmpl.Class].Numbers, configs.NumbersMainland)
-		}
+	for i := range doc.Routes {
+		t.kinds[doc.Routes[i].Name] = doc.Routes[i].Kind
 	}
-	if len(p.terms) == cachedTerms {
-		clear(p.terms)
+	for _, o := range doc.Outcomes {
+		t.failsWith000 = t.failsWith000 || o.Err == errcode.None
 	}
-	p.terms[version] = t
+	for _, tmpl := range doc.Templates {
+		t.numbers[tmpl.Code] = cmp.Or(tmpl.Numbers, doc.Classes[tmpl.Class].Numbers, configs.NumbersMainland)
+	}
 	return t
 }

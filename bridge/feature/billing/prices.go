@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"smppbridge/bridge/state/policycache"
 	"smppbridge/configs"
 	"smppbridge/store"
 )
@@ -21,11 +22,11 @@ const missingGrace = 5 * time.Minute
 // concurrently.
 type Prices struct {
 	store *store.Store
+	lists *policycache.Cache[priceList]
+	terms *policycache.Cache[terms]
 
 	mu      sync.Mutex
-	lists   map[uint64]priceList // guarded by mu; the key is the policy version
 	missing map[uint64]firstMiss // guarded by mu; the key is the policy version
-	terms   map[uint64]terms     // guarded by mu; the key is the policy version
 	deleted uint64               // guarded by mu; the highest policy version that Free found deleted
 }
 
@@ -43,7 +44,12 @@ type priceList struct {
 
 // NewPrices returns the prices of the policies in s.
 func NewPrices(s *store.Store) *Prices {
-	return &Prices{store: s, lists: map[uint64]priceList{}, missing: map[uint64]firstMiss{}, terms: map[uint64]terms{}}
+	return &Prices{
+		store:   s,
+		lists:   policycache.New(s, cachedVersions, extractPrices),
+		terms:   policycache.New(s, cachedTerms, extractTerms),
+		missing: map[uint64]firstMiss{},
+	}
 }
 
 // Cost returns the cost of SMS segments that a provider has accepted. It uses the route's
@@ -66,7 +72,7 @@ func (p *Prices) Cost(version uint64, template, route string, segments int) (Amo
 	defer p.mu.Unlock()
 	template = p.codeIn(version, template)
 	for v := max(version, 1); ; v++ {
-		list, err := p.list(v)
+		list, err := p.lists.Get(v)
 		if errors.Is(err, store.ErrNotFound) && (v > version || p.lost(v)) {
 			return 0, nil
 		}
@@ -80,14 +86,14 @@ func (p *Prices) Cost(version uint64, template, route string, segments int) (Amo
 }
 
 // codeIn returns the former code under which a policy version has a successor, or else the
-// given code. The caller holds p.mu.
+// given code.
 func (p *Prices) codeIn(version uint64, code string) string {
-	accepted, err := p.list(version)
+	accepted, err := p.lists.Get(version)
 	_, hasCode := accepted.templates[code]
 	if err != nil || hasCode { // Cost handles the error.
 		return code
 	}
-	latest, _ := p.list(p.store.Policy().Version) // After an error, no former code is known.
+	latest, _ := p.lists.Get(p.store.Policy().Version) // After an error, no former code is known.
 	for _, former := range latest.formerCodes[code] {
 		if _, hasFormer := accepted.templates[former]; hasFormer {
 			return former
@@ -108,19 +114,7 @@ func (p *Prices) lost(version uint64) bool {
 	return ok && index != first.index && time.Since(first.at) >= missingGrace
 }
 
-// list returns the prices of a policy version. The caller holds p.mu.
-func (p *Prices) list(version uint64) (priceList, error) {
-	if list, ok := p.lists[version]; ok {
-		return list, nil
-	}
-	stored, err := p.store.PolicyVersion(version)
-	if err != nil {
-		return priceList{}, err
-	}
-	doc, err := configs.ParseStoredPolicy(fmt.Sprintf("policy version %d", version), stored.Doc)
-	if err != nil {
-		return priceList{}, err
-	}
+func extractPrices(_ uint64, doc *configs.Policy) priceList {
 	list := priceList{templates: map[string]Amount{}, routes: map[string]Amount{}, formerCodes: map[string][]string{}}
 	for i := range doc.Routes {
 		list.routes[doc.Routes[i].Name] = AmountOf(doc.Routes[i].Cost)
@@ -131,9 +125,5 @@ func (p *Prices) list(version uint64) (priceList, error) {
 	for _, former := range doc.FormerTemplates {
 		list.formerCodes[former.Use] = append(list.formerCodes[former.Use], former.Code)
 	}
-	if len(p.lists) == cachedVersions {
-		clear(p.lists)
-	}
-	p.lists[version] = list
-	return list, nil
+	return list
 }

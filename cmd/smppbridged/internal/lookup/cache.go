@@ -2,9 +2,9 @@ package lookup
 
 import (
 	"sort"
-	"sync"
 	"time"
 
+	"smppbridge/bridge/state/policycache"
 	"smppbridge/cmd/smppbridged/internal/audit"
 	"smppbridge/configs"
 	"smppbridge/store"
@@ -14,12 +14,11 @@ import (
 const maxCachedPolicies = 64
 
 // A Cache keeps the audit entries and policy settings that [Messages.Explain] has read from one
-// store. The zero value is ready for use. It is safe for concurrent use.
+// store. It is safe for concurrent use.
 type Cache struct {
-	audit audit.History
-
-	mu       sync.Mutex
-	policies map[uint64]*policyExcerpt // by version (guarded by mu)
+	store    *store.Store
+	audit    audit.History
+	policies *policycache.Cache[policyExcerpt]
 }
 
 // A policyExcerpt has the settings that explain a delay.
@@ -28,53 +27,42 @@ type policyExcerpt struct {
 	formerTemplates []configs.FormerTemplate
 }
 
+// NewCache returns an empty Cache for a store.
+func NewCache(s *store.Store) *Cache {
+	return &Cache{store: s, policies: policycache.New(s, maxCachedPolicies, extractExcerpt)}
+}
+
 // hoursAt returns the daily sending hours of a traffic class. It uses the policy that was in
 // force at the given time. If that policy is not available, the result is the whole day.
-func (c *Cache) hoursAt(s *store.Store, class string, at time.Time) configs.Hours {
-	return c.excerptOf(policyAt(s, at)).hours[class]
+func (c *Cache) hoursAt(class string, at time.Time) configs.Hours {
+	excerpt, _ := c.policies.Get(versionAt(c.store, at))
+	return excerpt.hours[class]
 }
 
 // sameTemplate reports whether two codes are equal, or linked by the current former_templates.
-func (c *Cache) sameTemplate(s *store.Store, a, b string) bool {
-	p := configs.Policy{FormerTemplates: c.excerptOf(s.Policy()).formerTemplates}
+func (c *Cache) sameTemplate(a, b string) bool {
+	excerpt, _ := c.policies.Get(c.store.Policy().Version) // After an error, no codes are linked.
+	p := configs.Policy{FormerTemplates: excerpt.formerTemplates}
 	return p.CurrentTemplate(a) == p.CurrentTemplate(b)
 }
 
-func (c *Cache) excerptOf(stored store.Policy) *policyExcerpt {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if c.policies[stored.Version] == nil {
-		if c.policies == nil || len(c.policies) >= maxCachedPolicies {
-			c.policies = map[uint64]*policyExcerpt{}
-		}
-		c.policies[stored.Version] = newPolicyExcerpt(stored.Doc)
-	}
-	return c.policies[stored.Version]
-}
-
-// policyAt returns the policy that was in force at the given time. It returns the zero Policy
-// if that version is not stored.
-func policyAt(s *store.Store, at time.Time) store.Policy {
+// versionAt returns the policy version that was in force at the given time. It may be deleted, or 0.
+func versionAt(s *store.Store, at time.Time) uint64 {
 	current := s.Policy()
 	if current.At <= at.UnixMilli() {
-		return current
+		return current.Version
 	}
 	version := sort.Search(int(current.Version), func(v int) bool {
 		next, err := s.PolicyVersion(uint64(v) + 1)
 		return err == nil && next.At > at.UnixMilli()
 	})
-	p, _ := s.PolicyVersion(uint64(version))
-	return p
+	return uint64(version)
 }
 
-func newPolicyExcerpt(doc []byte) *policyExcerpt {
-	p, err := configs.ParseStoredPolicy("policy", doc)
-	if err != nil {
-		return &policyExcerpt{}
-	}
+func extractExcerpt(_ uint64, doc *configs.Policy) policyExcerpt {
 	hours := map[string]configs.Hours{}
-	for name, class := range p.Classes {
-		hours[name], _ = configs.ParseHours(class.Hours) // ParseStoredPolicy has checked the value.
+	for name, class := range doc.Classes {
+		hours[name], _ = configs.ParseHours(class.Hours) // The parser has checked the value.
 	}
-	return &policyExcerpt{hours: hours, formerTemplates: p.FormerTemplates}
+	return policyExcerpt{hours: hours, formerTemplates: doc.FormerTemplates}
 }

@@ -29,14 +29,14 @@ func TestHoursAreCachedByPolicyVersion(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		var c Cache
+		c := NewCache(node.Store)
 		for version, hours := range versions {
 			want, _ := configs.ParseHours(hours)
-			if got := c.hoursAt(node.Store, "notice", start.Add(time.Duration(version)*time.Hour)); got != want {
+			if got := c.hoursAt("notice", start.Add(time.Duration(version)*time.Hour)); got != want {
 				t.Errorf("hours of version %d = %v, want %v", version, got, want)
 			}
 		}
-		if n := testing.AllocsPerRun(10, func() { c.hoursAt(node.Store, "notice", time.Now()) }); n > 0 {
+		if n := testing.AllocsPerRun(10, func() { c.hoursAt("notice", time.Now()) }); n > 0 {
 			t.Errorf("allocations for a cached policy = %v, want 0", n)
 		}
 	})
