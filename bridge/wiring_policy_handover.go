@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"smppbridge/bridge/state"
-	"smppbridge/configs/textfile"
+	"smppbridge/configs/i18n"
 )
 
 // subjectPolicy identifies a request that asks whether a node can use the current policy. The
@@ -80,10 +80,10 @@ func (b *Bridge) answerPolicy(_ context.Context, _ string, request []byte) ([]by
 // Ready returns nil if this node can accept messages. Otherwise the error gives the reason.
 func (b *Bridge) Ready() error {
 	if err := b.policy.WhyUnusable(); err != nil {
-		return textfile.Errorf("the policy is not usable on this node: %w", err)
+		return i18n.Errorf("the policy is not usable on this node: %w", err)
 	}
 	if p := b.policy.Load(); p == nil || len(p.Accounts) == 0 {
-		return textfile.Errorf("no policy with accounts yet")
+		return i18n.Errorf("no policy with accounts yet")
 	}
 	return nil
 }

@@ -5,7 +5,7 @@ import (
 	"net/url"
 	"slices"
 
-	"smppbridge/configs/textfile"
+	"smppbridge/configs/i18n"
 )
 
 // BindHTTP is a value for an account's bind.types list. It lets the account use the HTTP API.
@@ -59,9 +59,9 @@ func (a *API) warnings() (w []error) {
 		return nil
 	case a.TLS.Used() || isLoopback(a.Listen):
 	case a.Insecure:
-		w = append(w, textfile.Errorf("api.insecure: passwords, texts and numbers cross the network unencrypted to %s; use it only on an isolated network", a.Listen))
+		w = append(w, i18n.Errorf("api.insecure: passwords, texts and numbers cross the network unencrypted to %s; use it only on an isolated network", a.Listen))
 	case len(a.Proxy.From) == 0:
-		w = append(w, textfile.Errorf("api.listen: requests from other machines are refused; run `smppctl config open api`, or behind a proxy set api.proxy.from"))
+		w = append(w, i18n.Errorf("api.listen: requests from other machines are refused; run `smppctl config open api`, or behind a proxy set api.proxy.from"))
 	}
 	return append(w, a.Proxy.warnings("api.proxy.from")...)
 }
@@ -69,7 +69,7 @@ func (a *API) warnings() (w []error) {
 func (p HTTPProxy) warnings(key string) (w []error) {
 	for _, from := range p.Networks() {
 		if from.Bits() == 0 {
-			w = append(w, textfile.Errorf("%s: %s: every client can claim any source address", key, from))
+			w = append(w, i18n.Errorf("%s: %s: every client can claim any source address", key, from))
 		}
 	}
 	return w

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"smppbridge/configs/textfile"
+	"smppbridge/configs/i18n"
 )
 
 // ProtocolCMPP is the value of the account key "protocol" for clients of China Mobile's CMPP.
@@ -86,14 +86,14 @@ func cmppWarnings(p *Policy) (w []error) {
 			continue
 		}
 		if len(a.Bind.From) == 0 {
-			w = append(w, textfile.Errorf("accounts[%d].bind.from: a recorded CMPP login can be replayed; list the addresses of the clients", i))
+			w = append(w, i18n.Errorf("accounts[%d].bind.from: a recorded CMPP login can be replayed; list the addresses of the clients", i))
 		}
 		const small = "accounts[%d].%s: a CMPP submit can have %d numbers, but one with more than %d is refused"
 		if a.Rate > 0 && a.Burst < cmppGroupMax {
-			w = append(w, textfile.Errorf(small, i, "burst", cmppGroupMax, a.Burst))
+			w = append(w, i18n.Errorf(small, i, "burst", cmppGroupMax, a.Burst))
 		}
 		if a.Window > 0 && a.Window < cmppGroupMax {
-			w = append(w, textfile.Errorf(small, i, "window", cmppGroupMax, a.Window))
+			w = append(w, i18n.Errorf(small, i, "window", cmppGroupMax, a.Window))
 		}
 	}
 	return w

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"smppbridge/configs/textfile"
+	"smppbridge/configs/i18n"
 )
 
 // credentialSources lists the allowed values of a credential's "source" setting.
@@ -148,7 +148,7 @@ func (n *Node) checkBase(c *checker, name string) {
 // alternatives joins names with "or".
 func alternatives(names []string) error {
 	if len(names) < 2 {
-		return textfile.Errorf("%s", strings.Join(names, ""))
+		return i18n.Errorf("%s", strings.Join(names, ""))
 	}
-	return textfile.Errorf("%s or %v", names[0], alternatives(names[1:]))
+	return i18n.Errorf("%s or %v", names[0], alternatives(names[1:]))
 }

@@ -20,7 +20,7 @@
 // result of [ParseStoredPolicy] therefore depends only on the document.
 //
 // Errors and warnings of this package never contain a password hash or a secret. They keep their
-// formats for translation, so make them with textfile.Errorf, and their fixed parts with term.
+// formats for translation, so make them with i18n.Errorf, and their fixed parts with term.
 //
 // # Files
 //

@@ -6,7 +6,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"smppbridge/configs/textfile"
+	"smppbridge/configs/i18n"
 )
 
 // A Duration is a time.Duration that is written as "90s", "5m" or "48h" in YAML.
@@ -32,7 +32,7 @@ func (d Duration) String() string {
 func (d *Duration) UnmarshalYAML(n *yaml.Node) error {
 	v, err := time.ParseDuration(n.Value)
 	if err != nil || n.Kind != yaml.ScalarNode {
-		return textfile.Errorf("line %d: not a duration", n.Line)
+		return i18n.Errorf("line %d: not a duration", n.Line)
 	}
 	*d = Duration(v)
 	return nil

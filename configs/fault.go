@@ -8,7 +8,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"smppbridge/configs/textfile"
+	"smppbridge/configs/i18n"
 )
 
 // A Fault is one error in a YAML document, such as a node configuration or a policy.
@@ -100,7 +100,7 @@ func (c *checker) addf(key, format string, args ...any) {
 			args[i] = shortened(text) // The cause must not keep a long list of names in memory.
 		}
 	}
-	c.addAt(c.line(key), key, textfile.Errorf(format, args...))
+	c.addAt(c.line(key), key, i18n.Errorf(format, args...))
 }
 
 // addAt records an error at the given line, even if key already has an error.

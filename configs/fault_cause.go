@@ -23,7 +23,7 @@ func (cs causes) keepBeside(fs Faults) Faults {
 }
 
 // Cause returns fs[i].Msg as an error. If this package has returned the list, the error can be
-// translated like a result of textfile.Errorf.
+// translated like a result of i18n.Errorf.
 func (fs Faults) Cause(i int) error {
 	found, _ := causesByList.Load(weak.Make(&fs[0]))
 	if cs, _ := found.(causes); cs[fs[i].Msg] != nil {
@@ -32,7 +32,7 @@ func (fs Faults) Cause(i int) error {
 	return term(fs[i].Msg)
 }
 
-// A term is a fixed part of a message. It can be translated like a result of textfile.Errorf.
+// A term is a fixed part of a message. It can be translated like a result of i18n.Errorf.
 type term string
 
 func (t term) Error() string                       { return string(t) }

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"smppbridge/configs/textfile"
+	"smppbridge/configs/i18n"
 )
 
 // Hours is the daily period in which messages of a class may be sent. Times are in UTC+8. The
@@ -37,7 +37,7 @@ func ParseHours(s string) (Hours, error) {
 		h.To, ok = clockTime(to)
 	}
 	if !ok || h.From == day || h.From == h.To {
-		return Hours{}, textfile.Errorf("%s are not hours; allowed: two different times of day such as 08:00-21:00", quote(s))
+		return Hours{}, i18n.Errorf("%s are not hours; allowed: two different times of day such as 08:00-21:00", quote(s))
 	}
 	return h, nil
 }

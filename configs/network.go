@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"net/netip"
 
-	"smppbridge/configs/textfile"
+	"smppbridge/configs/i18n"
 )
 
 // ParseNetwork parses a network in CIDR notation, or a single address. It refuses IPv4-mapped
@@ -15,15 +15,15 @@ func ParseNetwork(s string) (netip.Prefix, error) {
 	if err != nil {
 		a, addrErr := netip.ParseAddr(s)
 		if addrErr != nil || a.Zone() != "" {
-			return netip.Prefix{}, textfile.Errorf("%s is not an address or network; allowed: such as 192.0.2.7, 192.0.2.0/24 or 2001:db8::/32", quote(s))
+			return netip.Prefix{}, i18n.Errorf("%s is not an address or network; allowed: such as 192.0.2.7, 192.0.2.0/24 or 2001:db8::/32", quote(s))
 		}
 		p = netip.PrefixFrom(a, a.BitLen())
 	}
 	switch {
 	case p.Addr().Is4In6():
-		return netip.Prefix{}, textfile.Errorf("%s is an IPv4 address inside IPv6; write it as IPv4", quote(s))
+		return netip.Prefix{}, i18n.Errorf("%s is an IPv4 address inside IPv6; write it as IPv4", quote(s))
 	case p.Masked() != p:
-		return netip.Prefix{}, textfile.Errorf("%s has host bits set; allowed: %s, or a single address", quote(s), p.Masked())
+		return netip.Prefix{}, i18n.Errorf("%s has host bits set; allowed: %s, or a single address", quote(s), p.Masked())
 	}
 	return p, nil
 }

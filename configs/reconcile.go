@@ -3,7 +3,7 @@ package configs
 import (
 	"time"
 
-	"smppbridge/configs/textfile"
+	"smppbridge/configs/i18n"
 )
 
 // ParseTimeOfDay parses a time such as "10:00" and returns the time since midnight. The empty
@@ -14,7 +14,7 @@ func ParseTimeOfDay(s string) (time.Duration, error) {
 	}
 	at, ok := clockTime(s)
 	if !ok || at == day {
-		return -1, textfile.Errorf("%s is not a time of day; allowed: 00:00 to 23:59", quote(s))
+		return -1, i18n.Errorf("%s is not a time of day; allowed: 00:00 to 23:59", quote(s))
 	}
 	return at, nil
 }

@@ -3,7 +3,7 @@ package configs
 import (
 	"slices"
 
-	"smppbridge/configs/textfile"
+	"smppbridge/configs/i18n"
 )
 
 // secondWayWarnings warns about accounts that set second_way but have only one provider. That
@@ -12,7 +12,7 @@ func secondWayWarnings(p *Policy) (w []error) {
 	for i := range p.Accounts {
 		a := &p.Accounts[i]
 		if a.SecondWay > 0 && countProviders(p.Routes, a) < 2 {
-			w = append(w, textfile.Errorf("accounts[%d].second_way: has no effect, because the account needs routes of two providers", i))
+			w = append(w, i18n.Errorf("accounts[%d].second_way: has no effect, because the account needs routes of two providers", i))
 		}
 	}
 	return w

@@ -5,7 +5,7 @@ import (
 	"time"
 	_ "time/tzdata" // containers often have no time zone database
 
-	"smppbridge/configs/textfile"
+	"smppbridge/configs/i18n"
 )
 
 // ChinaTime is the default time zone of the dates in receipts.
@@ -28,7 +28,7 @@ func (r Receipt) Location() (*time.Location, error) {
 	}
 	zone, err := time.LoadLocation(r.TimeZone)
 	if err != nil {
-		return nil, textfile.Errorf("%.40q is not known; want an offset such as +08:00, a name such as Asia/Shanghai, or Local", r.TimeZone)
+		return nil, i18n.Errorf("%.40q is not known; want an offset such as +08:00, a name such as Asia/Shanghai, or Local", r.TimeZone)
 	}
 	return zone, nil
 }

@@ -9,7 +9,7 @@ import (
 
 	"smppbridge/bridge/template"
 	"smppbridge/configs"
-	"smppbridge/configs/textfile"
+	"smppbridge/configs/i18n"
 )
 
 // This file decides which variables and texts must not be shortened.
@@ -33,11 +33,11 @@ func checkFreeText(set *template.Set, t *configs.Template, name string) error {
 	looksLikeNumber := namedAsNumber || beforeNumber.MatchString(before) || afterNumber.MatchString(after)
 	switch kind := t.Vars[name].Kind; {
 	case t.Class == configs.ClassOTP, surroundCode(set, before, after):
-		return textfile.Errorf("shorten is only for free text: a one-time code must arrive whole")
+		return i18n.Errorf("shorten is only for free text: a one-time code must arrive whole")
 	case !slices.Contains(freeTextKinds, kind):
-		return textfile.Errorf("shorten is only for free text: a part of a value of the kind %s would be a wrong value", kind)
+		return i18n.Errorf("shorten is only for free text: a part of a value of the kind %s would be a wrong value", kind)
 	case looksLikeNumber && kind != template.Free.String():
-		return textfile.Errorf("shorten is only for free text: the name or the words beside it show a code, an amount, a number or a time; if it is free text, set kind: free and max: 35")
+		return i18n.Errorf("shorten is only for free text: the name or the words beside it show a code, an amount, a number or a time; if it is free text, set kind: free and max: 35")
 	}
 	return nil
 }

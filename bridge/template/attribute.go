@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"smppbridge/configs/textfile"
+	"smppbridge/configs/i18n"
 )
 
 // attributes maps each attribute to its allowed characters and lengths. An attribute is the
@@ -58,7 +58,7 @@ func ParseRule(kind string, least, most int) (VarRule, error) {
 		r.Max = most
 	}
 	if r.Min < limits.Min || r.Max > limits.Max || r.Min > r.Max {
-		return r, textfile.Errorf("%s takes %d to %d characters: keep min and max within them, or use a general kind", kind, limits.Min, limits.Max)
+		return r, i18n.Errorf("%s takes %d to %d characters: keep min and max within them, or use a general kind", kind, limits.Min, limits.Max)
 	}
 	return r, nil
 }
@@ -78,10 +78,10 @@ func (k Kind) hasForm() bool {
 
 // These are the results of formatProblem.
 var (
-	errPhoneForm    = textfile.Errorf("phone_number2 takes 5 to 13 digits, and hyphens")
-	errTrackingForm = textfile.Errorf("a tracking_number with letters must begin with a letter")
-	errAmountForm   = textfile.Errorf("is not an amount such as 1234.50 or 1,234.50")
-	errEmailForm    = textfile.Errorf("is not an e-mail address")
+	errPhoneForm    = i18n.Errorf("phone_number2 takes 5 to 13 digits, and hyphens")
+	errTrackingForm = i18n.Errorf("a tracking_number with letters must begin with a letter")
+	errAmountForm   = i18n.Errorf("is not an amount such as 1234.50 or 1,234.50")
+	errEmailForm    = i18n.Errorf("is not an e-mail address")
 )
 
 // formatProblem explains why v does not have the format that the kind requires. It returns nil

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"smppbridge/configs/textfile"
+	"smppbridge/configs/i18n"
 )
 
 // An Explanation says why an SMS text did or did not match a template. It contains parts of the
@@ -72,7 +72,7 @@ func (s *Set) MaskedMismatch(code, text string, opts Options) error {
 }
 
 // Mismatch returns the field Why of the template's [Candidate] as an error that can be translated
-// (see [textfile.Errorf]), or nil. The error contains parts of the text and must not be logged.
+// (see [i18n.Errorf]), or nil. The error contains parts of the text and must not be logged.
 func (s *Set) Mismatch(code, text string, opts Options) error {
 	return s.compare(code, text, opts, opts.Allowed, unmasked)
 }
@@ -80,7 +80,7 @@ func (s *Set) Mismatch(code, text string, opts Options) error {
 func (s *Set) compare(code, text string, opts Options, allowed *Subset, show func(string) string) error {
 	i, ok := s.byCode[code]
 	if !ok || !opts.Allowed.belongsTo(s) {
-		return textfile.Errorf("the template is not known")
+		return i18n.Errorf("the template is not known")
 	}
 	normal := normalize(s.read(text, opts.Allowed, 0).body, new(scratch))
 	normal.cutEnding(s.sureOnly())
@@ -141,7 +141,7 @@ func (e Explanation) String() string {
 // matches. Each quotation from the text passes through show(), which can mask it.
 func (s *Set) mismatchReason(t *compiled, n *normalText, allowed *Subset, show func(string) string) error {
 	if allowed.first([]int32{t.rank}, t.rank+1) < 0 {
-		return textfile.Errorf("the account may not use it")
+		return i18n.Errorf("the account may not use it")
 	}
 	p := t.pattern
 	var found values
@@ -160,13 +160,13 @@ func (s *Set) mismatchReason(t *compiled, n *normalText, allowed *Subset, show f
 	rule, v := p.rules[bad], found[bad]
 	switch {
 	case !rule.acceptsAnyWidth(v):
-		return textfile.Errorf("%s = %q: %s", t.names[bad], show(v), rule.mismatchReason(v, show))
+		return i18n.Errorf("%s = %q: %s", t.names[bad], show(v), rule.mismatchReason(v, show))
 	case rule.Kind.formatProblem(v) != nil:
-		return textfile.Errorf("%s = %q: %s", t.names[bad], show(v), rule.Kind.formatProblem(v))
+		return i18n.Errorf("%s = %q: %s", t.names[bad], show(v), rule.Kind.formatProblem(v))
 	case rule.hasURL(v):
-		return textfile.Errorf("%s = %q: holds a URL or an IP address, which the API rejects in variables", t.names[bad], show(v))
+		return i18n.Errorf("%s = %q: holds a URL or an IP address, which the API rejects in variables", t.names[bad], show(v))
 	}
-	return textfile.Errorf("%s = %q: holds traditional Chinese characters, which the API rejects in variables", t.names[bad], show(v))
+	return i18n.Errorf("%s = %q: holds traditional Chinese characters, which the API rejects in variables", t.names[bad], show(v))
 }
 
 // literalMismatch describes the first difference between a normalized text and the fixed parts
@@ -177,25 +177,25 @@ func (p *pattern) literalMismatch(names []string, n *normalText, show func(strin
 		first := normalize(written[0], new(scratch))
 		at := len(trimPartialRune(commonPrefix(n.text, first.text)))
 		inText, inTemplate := n.offsets[at], first.offsets[at]
-		return textfile.Errorf("at character %d the template has %s, but the text has %s", utf8.RuneCountInString(n.raw[:inText])+1,
+		return i18n.Errorf("at character %d the template has %s, but the text has %s", utf8.RuneCountInString(n.raw[:inText])+1,
 			excerpt(written[0][inTemplate:]), excerpt(show(n.raw[inText:])))
 	}
 	rest := n.text[len(prefix):]
 	for i := 1; i < len(p.rules); i++ {
 		var found bool
 		if _, rest, found = strings.Cut(rest, p.literals[i]); !found {
-			return textfile.Errorf("%q does not follow ${%s}", written[i], names[i-1])
+			return i18n.Errorf("%q does not follow ${%s}", written[i], names[i-1])
 		}
 	}
 	switch {
 	case !strings.HasSuffix(rest, p.suffix()):
-		return textfile.Errorf("the text does not end with %q after ${%s}", p.exact.suffix(), names[len(names)-1])
+		return i18n.Errorf("the text does not end with %q after ${%s}", p.exact.suffix(), names[len(names)-1])
 	case p.optOut && !n.optOut:
-		return textfile.Errorf("the text lacks the template's opt-out notice")
+		return i18n.Errorf("the text lacks the template's opt-out notice")
 	case n.optOut && !p.optOut:
-		return textfile.Errorf("the text ends with an opt-out notice, and the template does not")
+		return i18n.Errorf("the text ends with an opt-out notice, and the template does not")
 	}
-	return textfile.Errorf("the text does not show where its values begin and end")
+	return i18n.Errorf("the text does not show where its values begin and end")
 }
 
 // mismatchReason explains why v breaks the rule.
@@ -203,28 +203,28 @@ func (r VarRule) mismatchReason(v string, show func(string) string) error {
 	for i := 0; i < len(v); {
 		c, size := utf8.DecodeRuneInString(v[i:])
 		if r.Kind == Any && refusedRune(c) {
-			return textfile.Errorf("the API rejects %q in variables", c)
+			return i18n.Errorf("the API rejects %q in variables", c)
 		}
 		if !r.Kind.has(c, size) {
-			return textfile.Errorf("%q is not of kind %s", cmp.Or(show(v[i:i+size]), " "), r.Kind)
+			return i18n.Errorf("%q is not of kind %s", cmp.Or(show(v[i:i+size]), " "), r.Kind)
 		}
 		i += size
 	}
-	return textfile.Errorf("%d characters long, not %d to %d", utf8.RuneCountInString(v), r.Min, r.Max)
+	return i18n.Errorf("%d characters long, not %d to %d", utf8.RuneCountInString(v), r.Min, r.Max)
 }
 
 // excerpt quotes the first characters of s.
 func excerpt(s string) error {
 	if s == "" {
-		return textfile.Errorf("nothing")
+		return i18n.Errorf("nothing")
 	}
 	n := 0
 	for i := range s {
 		if n++; n > 12 {
-			return textfile.Errorf("%q…", s[:i])
+			return i18n.Errorf("%q…", s[:i])
 		}
 	}
-	return textfile.Errorf("%q", s)
+	return i18n.Errorf("%q", s)
 }
 
 // trimPartialRune removes an incomplete UTF-8 sequence from the end of s.

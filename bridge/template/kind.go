@@ -6,7 +6,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"smppbridge/configs/textfile"
+	"smppbridge/configs/i18n"
 )
 
 // A Kind is the set of characters that are allowed in a variable's value.
@@ -83,7 +83,7 @@ func ParseKind(s string) (Kind, error) {
 	if r, ok := attributes[s]; ok {
 		return r.Kind, nil
 	}
-	return Any, textfile.Errorf("unknown kind %q (one of %s, or an attribute such as numberCaptcha)",
+	return Any, i18n.Errorf("unknown kind %q (one of %s, or an attribute such as numberCaptcha)",
 		s, strings.Join(kindNames[:generalKinds], ", "))
 }
 
@@ -131,13 +131,13 @@ func (r VarRule) withDefaults() (VarRule, error) {
 	}
 	switch {
 	case r.Kind >= kinds:
-		return r, textfile.Errorf("unknown kind %d", r.Kind)
+		return r, i18n.Errorf("unknown kind %d", r.Kind)
 	case r.Min < 0:
-		return r, textfile.Errorf("min %d is negative", r.Min)
+		return r, i18n.Errorf("min %d is negative", r.Min)
 	case r.Max < r.Min:
-		return r, textfile.Errorf("max %d is less than min %d", r.Max, r.Min)
+		return r, i18n.Errorf("max %d is less than min %d", r.Max, r.Min)
 	case r.Max > maxValueLength:
-		return r, textfile.Errorf("max %d is more than %d", r.Max, maxValueLength)
+		return r, i18n.Errorf("max %d is more than %d", r.Max, maxValueLength)
 	}
 	return r, nil
 }

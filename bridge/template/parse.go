@@ -4,7 +4,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"smppbridge/configs/textfile"
+	"smppbridge/configs/i18n"
 )
 
 // maxVariables is the maximum number of variables in a template. Real templates have at most
@@ -19,9 +19,9 @@ func parse(text string) (literals, names []string, err error) {
 	text = strings.TrimSpace(text)
 	switch {
 	case text == "":
-		return nil, nil, textfile.Errorf("text is empty")
+		return nil, nil, i18n.Errorf("text is empty")
 	case !utf8.ValidString(text):
-		return nil, nil, textfile.Errorf("text is not UTF-8")
+		return nil, nil, i18n.Errorf("text is not UTF-8")
 	}
 	for {
 		literal, rest, found := strings.Cut(text, "${")
@@ -31,16 +31,16 @@ func parse(text string) (literals, names []string, err error) {
 		}
 		name, after, closed := strings.Cut(rest, "}")
 		if !closed {
-			return nil, nil, textfile.Errorf("${ of variable %d is not closed", len(names)+1)
+			return nil, nil, i18n.Errorf("${ of variable %d is not closed", len(names)+1)
 		}
 		if !validName(name) {
-			return nil, nil, textfile.Errorf("variable name %q: only letters, digits and _ are allowed", name)
+			return nil, nil, i18n.Errorf("variable name %q: only letters, digits and _ are allowed", name)
 		}
 		names = append(names, name)
 		text = after
 	}
 	if len(names) > maxVariables {
-		return nil, nil, textfile.Errorf("%d variables: at most %d are allowed", len(names), maxVariables)
+		return nil, nil, i18n.Errorf("%d variables: at most %d are allowed", len(names), maxVariables)
 	}
 	return literals, names, nil
 }
@@ -63,18 +63,18 @@ func checkVariables(t Template, literals, names []string) ([]VarRule, []error) {
 	seen := make(map[string]bool, len(names))
 	for i, name := range names {
 		if seen[name] { // The API allows each variable only once in a template.
-			faults = append(faults, textfile.Errorf("variable %s appears twice", name))
+			faults = append(faults, i18n.Errorf("variable %s appears twice", name))
 		}
 		seen[name] = true
 		rule, err := t.Vars[name].withDefaults()
 		if err != nil {
-			faults = append(faults, textfile.Errorf("variable %s: %w", name, err))
+			faults = append(faults, i18n.Errorf("variable %s: %w", name, err))
 		}
 		rules[i] = rule
 	}
 	for _, name := range sortedKeys(t.Vars) {
 		if !seen[name] {
-			faults = append(faults, textfile.Errorf("rule for %q: the text has no such variable", name))
+			faults = append(faults, i18n.Errorf("rule for %q: the text has no such variable", name))
 		}
 	}
 	if len(faults) > 0 {
@@ -82,7 +82,7 @@ func checkVariables(t Template, literals, names []string) ([]VarRule, []error) {
 	}
 	for i := 1; i < len(names); i++ {
 		if literals[i] == "" && !separable(rules[i-1], rules[i]) {
-			faults = append(faults, textfile.Errorf("nothing tells where ${%s} ends and ${%s} begins", names[i-1], names[i]))
+			faults = append(faults, i18n.Errorf("nothing tells where ${%s} ends and ${%s} begins", names[i-1], names[i]))
 		}
 	}
 	return rules, faults

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"sync"
 
-	"smppbridge/configs/textfile"
+	"smppbridge/configs/i18n"
 )
 
 // A Template is an SMS template that the provider has approved.
@@ -92,7 +92,7 @@ func New(templates []Template, signatures []string, options ...SetOption) (*Set,
 	for _, name := range sortedKeys(s.former) {
 		n, known := s.signs[s.former[name]]
 		if !known {
-			faults = append(faults, textfile.Errorf("%s is not in signatures", s.former[name]))
+			faults = append(faults, i18n.Errorf("%s is not in signatures", s.former[name]))
 			continue
 		}
 		s.signs[name] = n
@@ -103,7 +103,7 @@ func New(templates []Template, signatures []string, options ...SetOption) (*Set,
 			if code == "" {
 				code = fmt.Sprintf("number %d", i+1)
 			}
-			faults = append(faults, textfile.Errorf("template %s: %w", code, err))
+			faults = append(faults, i18n.Errorf("template %s: %w", code, err))
 		}
 	}
 	if len(faults) > 0 {
@@ -144,7 +144,7 @@ func (s *Set) unindexedCopy() *Set {
 // addSignature adds one signature. It ignores duplicates.
 func (s *Set) addSignature(name string) error {
 	if name == "" || strings.TrimSpace(name) != name || strings.Contains(name, openBracket) || strings.Contains(name, closeBracket) {
-		return textfile.Errorf("signature %q: want the bare name, without brackets or spaces around it", name)
+		return i18n.Errorf("signature %q: want the bare name, without brackets or spaces around it", name)
 	}
 	if _, ok := s.signs[name]; !ok {
 		s.signs[name] = int32(len(s.signNames))
@@ -157,12 +157,12 @@ func (s *Set) addSignature(name string) error {
 func (s *Set) addTemplate(t Template) error {
 	var faults []error
 	if t.Code == "" {
-		faults = append(faults, textfile.Errorf("code is empty"))
+		faults = append(faults, i18n.Errorf("code is empty"))
 	} else if _, ok := s.byCode[t.Code]; ok {
-		faults = append(faults, textfile.Errorf("code is used twice"))
+		faults = append(faults, i18n.Errorf("code is used twice"))
 	}
 	if s.read(t.Text, nil, front|back).sign >= 0 {
-		faults = append(faults, textfile.Errorf("text carries a signature 【…】 and would never match: remove the signature, which is sent separately"))
+		faults = append(faults, i18n.Errorf("text carries a signature 【…】 and would never match: remove the signature, which is sent separately"))
 	}
 	literals, names, err := parse(t.Text)
 	if err != nil {

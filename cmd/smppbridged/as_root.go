@@ -10,8 +10,8 @@ import (
 
 	"smppbridge/cmd/internal/runas"
 	"smppbridge/cmd/internal/unit"
+	"smppbridge/configs/i18n"
 	"smppbridge/configs/shell"
-	"smppbridge/configs/textfile"
 )
 
 // keepDataOwner lets root run a command on another user's node. From now on, the process writes with
@@ -44,7 +44,7 @@ func keepDataOwner(config, dataDir string, log *slog.Logger) (explain func(error
 		if !errors.Is(err, fs.ErrPermission) {
 			return err
 		}
-		return textfile.Errorf("%w\nRoot writes with the rights of user %d, who owns the data directory. If root owns files there, run: %s", err, owner.ID, fix)
+		return i18n.Errorf("%w\nRoot writes with the rights of user %d, who owns the data directory. If root owns files there, run: %s", err, owner.ID, fix)
 	}
 }
 

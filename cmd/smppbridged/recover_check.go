@@ -18,7 +18,7 @@ import (
 	"smppbridge/cmd/internal/backupdir"
 	"smppbridge/cmd/smppbridged/internal/backupcheck"
 	"smppbridge/configs"
-	"smppbridge/configs/textfile"
+	"smppbridge/configs/i18n"
 	"smppbridge/store"
 )
 
@@ -35,7 +35,7 @@ const (
 func (r *recoverer) runTest(cmd *cobra.Command) error {
 	hasExcludedFlag := slices.ContainsFunc([]string{"config", "yes", "replace", "restored"}, cmd.Flags().Changed)
 	if r.backup == "" || hasExcludedFlag {
-		return usageError{textfile.Errorf("--test needs --backup, and excludes --config, --yes, --replace and --restored")}
+		return usageError{i18n.Errorf("--test needs --backup, and excludes --config, --yes, --replace and --restored")}
 	}
 	ctx := cmd.Context()
 	if !signal.Ignored(syscall.SIGHUP) { // A closed terminal must not leave the messages behind.
@@ -45,12 +45,12 @@ func (r *recoverer) runTest(cmd *cobra.Command) error {
 	}
 	folder, err := os.MkdirTemp(cmp.Or(os.Getenv("TMPDIR"), defaultTempDir), "smppbridge-test-")
 	if err != nil {
-		return textfile.Errorf("set TMPDIR to a writable folder: %w", err)
+		return i18n.Errorf("set TMPDIR to a writable folder: %w", err)
 	}
 	r.say("temporary   %s (deleted at the end)", folder)
 	err = r.testBackup(ctx, folder)
 	if ctx.Err() != nil {
-		err = textfile.Errorf("the test was interrupted")
+		err = i18n.Errorf("the test was interrupted")
 	}
 	if err := errors.Join(err, os.RemoveAll(folder)); err != nil {
 		return err
@@ -96,7 +96,7 @@ func (r *recoverer) checkRoomForTest() error {
 		return err
 	}
 	if needed := 2*info.Size() + testDiskMargin; free < needed {
-		return textfile.Errorf("%s has %d MiB free, and the test needs %d MiB: free some space, or set TMPDIR to a folder on another disk",
+		return i18n.Errorf("%s has %d MiB free, and the test needs %d MiB: free some space, or set TMPDIR to a folder on another disk",
 			filepath.Dir(r.cfg.DataDir), free>>20, needed>>20+1)
 	}
 	return nil
@@ -162,7 +162,7 @@ func blameFile(path string, cause error) error {
 		return cause
 	}
 	if errors.Is(cause, fs.ErrNotExist) {
-		cause = textfile.Errorf("the file is missing")
+		cause = i18n.Errorf("the file is missing")
 	}
 	return badFile(path, cause)
 }

@@ -13,7 +13,7 @@ import (
 	"smppbridge/cluster/raftlog"
 	"smppbridge/cmd/internal/backupdir"
 	"smppbridge/cmd/smppbridged/internal/node"
-	"smppbridge/configs/textfile"
+	"smppbridge/configs/i18n"
 	"smppbridge/store"
 )
 
@@ -43,7 +43,7 @@ func (r *recoverer) planJournal(lineage store.Lineage) (foreign bool, err error)
 	}
 	hasForeignDays := foreign && len(days) > 0
 	if hasForeignDays && !r.replace {
-		return false, usageError{textfile.Errorf("%s does not belong to the backup's cluster: add --replace to move it aside", dir)}
+		return false, usageError{i18n.Errorf("%s does not belong to the backup's cluster: add --replace to move it aside", dir)}
 	}
 	if files := r.source.journal; len(files) > 0 {
 		r.say("journal     %s; days within journal.retention: %d", r.source.journalDir(), len(files)-1)
@@ -90,7 +90,7 @@ func (r *recoverer) checkRoomForJournal() error {
 		return err
 	}
 	if needed := 2*size + cluster.DefaultMinFreeBytes; size > 0 && free < needed {
-		return textfile.Errorf("%s has %d MiB free, and the journal's restore needs %d MiB", dir, free>>20, needed>>20+1)
+		return i18n.Errorf("%s has %d MiB free, and the journal's restore needs %d MiB", dir, free>>20, needed>>20+1)
 	}
 	return nil
 }
@@ -107,7 +107,7 @@ func (r *recoverer) moveJournalAside() error {
 		err = moveContent(dir, aside)
 	}
 	if err != nil {
-		return textfile.Errorf("move the journal aside: %w", err)
+		return i18n.Errorf("move the journal aside: %w", err)
 	}
 	r.printMoved(aside)
 	return nil

@@ -11,7 +11,7 @@ import (
 	"smppbridge/bridge/journal"
 	"smppbridge/cmd/internal/backupdir"
 	"smppbridge/configs"
-	"smppbridge/configs/textfile"
+	"smppbridge/configs/i18n"
 )
 
 // A backupSource holds the open files of the backup that --backup names. Root opens them before
@@ -55,11 +55,11 @@ func (b *backupSource) chooseSnapshot() error {
 		return err
 	}
 	if len(snapshots) == 0 {
-		return usageError{textfile.Errorf(`%s has no snapshot that "smppctl backup" wrote: check that its disk is mounted; `+
+		return usageError{i18n.Errorf(`%s has no snapshot that "smppctl backup" wrote: check that its disk is mounted; `+
 			`to use a file of "smppctl cluster snapshot", pass that file to --backup`, b.dir)}
 	}
 	if ids := backupdir.ClusterIDs(snapshots); len(ids) > 1 {
-		return usageError{textfile.Errorf("%s has snapshots of several clusters (%s): each file's name has its cluster's id after the date; "+
+		return usageError{i18n.Errorf("%s has snapshots of several clusters (%s): each file's name has its cluster's id after the date; "+
 			"move those of the unwanted clusters out of the folder", b.dir, strings.Join(ids, ", "))}
 	}
 	newest := len(snapshots) - 1
@@ -113,9 +113,9 @@ func (b *backupSource) withAdvice(damage error) error {
 	case b.dir == "":
 		return damage
 	case b.previous == "":
-		return textfile.Errorf("%w\nThe folder has no older snapshot. Use another copy of the backup", damage)
+		return i18n.Errorf("%w\nThe folder has no older snapshot. Use another copy of the backup", damage)
 	}
-	return textfile.Errorf("%w\nUse another copy of the backup if you have one. Otherwise move this file out of the folder and repeat the command, "+
+	return i18n.Errorf("%w\nUse another copy of the backup if you have one. Otherwise move this file out of the folder and repeat the command, "+
 		"which then uses the older %s", damage, b.previous)
 }
 

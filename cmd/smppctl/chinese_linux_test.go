@@ -304,7 +304,7 @@ func (r *chineseReader) judge(place, text string) {
 		r.t.Errorf(`%s shows English in Chinese:
 	%s
 If it is the stored detail of a refusal, add or reword it in cmd/internal/wording/words/details.yaml.
-If it comes from words.Sprintf, Rowf or textfile.Errorf, TestEachFormatHasItsChinese in cmd/internal/wording
+If it comes from words.Sprintf, Rowf or i18n.Errorf, TestEachFormatHasItsChinese in cmd/internal/wording
 prints the missing line, once phraseSources lists the file.
 Otherwise, use one of these functions, or words.Text("AREA.NAME", arguments...) with this line in cmd/internal/wording/words/AREA.yaml:
 	AREA.NAME: [%q, "中文"]

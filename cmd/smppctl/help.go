@@ -7,7 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"smppbridge/cmd/smppctl/internal/cli"
-	"smppbridge/configs/textfile"
+	"smppbridge/configs/i18n"
 )
 
 const rootHelp = `Manage and inspect smppbridge. Begin with "smppctl status", or open the web console,
@@ -40,13 +40,13 @@ func withUsage(cmd *cobra.Command, err error) error {
 	case err == nil:
 		return nil
 	case cmd.HasSubCommands():
-		return textfile.Errorf("%w\nSee: %s --help", err, cmd.CommandPath())
+		return i18n.Errorf("%w\nSee: %s --help", err, cmd.CommandPath())
 	case strings.HasPrefix(err.Error(), "unknown command"):
 		// cobra.NoArgs calls the argument a command and repeats it. It may be a password.
-		err = textfile.Errorf("%s accepts only flags", cmd.Name())
+		err = i18n.Errorf("%s accepts only flags", cmd.Name())
 	}
 	usage := strings.Replace(cmd.UseLine(), "[flags]", cli.TerminalLanguage(cmd).Help("[flags]"), 1)
-	return textfile.Errorf("%w\nUsage: %s\nSee: %s --help", err, usage, cmd.CommandPath())
+	return i18n.Errorf("%w\nUsage: %s\nSee: %s --help", err, usage, cmd.CommandPath())
 }
 
 // groupCommands arranges the commands in `smppctl --help` by task.

@@ -10,8 +10,8 @@ import (
 	"strings"
 
 	"smppbridge/configs/credfile"
+	"smppbridge/configs/i18n"
 	"smppbridge/configs/shell"
-	"smppbridge/configs/textfile"
 )
 
 // This file recognises the formats that a node does not read. Each error has the command that converts
@@ -24,14 +24,14 @@ func needsConversion(path string, content []byte) error {
 	case isJavaKeyStore(content):
 		between := shell.Quote(path + ".p12")
 		command := fmt.Sprintf("keytool -importkeystore -srckeystore %s -destkeystore %s -deststoretype PKCS12 && %s", in, between, splitCommand(between, path))
-		return textfile.Errorf("%s is a Java keystore (JKS); convert it with `%s`, and use the new .cert.pem file for the certificates and the .key.pem file for the key. "+
+		return i18n.Errorf("%s is a Java keystore (JKS); convert it with `%s`, and use the new .cert.pem file for the certificates and the .key.pem file for the key. "+
 			"If OpenSSL 3 reports an unsupported algorithm, add -legacy to both openssl commands", path, command)
 	case isPKCS12(content):
-		return textfile.Errorf("%s is a PFX (PKCS #12) file; convert it with `%s`, and use the new .cert.pem file for the certificates and the .key.pem file for the key. "+
+		return i18n.Errorf("%s is a PFX (PKCS #12) file; convert it with `%s`, and use the new .cert.pem file for the certificates and the .key.pem file for the key. "+
 			"If OpenSSL 3 reports an unsupported algorithm, add -legacy to both openssl commands", path, splitCommand(in, path))
 	case isDERKey(content):
 		command := fmt.Sprintf("openssl pkey -inform DER -in %s -out %s", in, out)
-		return textfile.Errorf("%s is a private key in DER; convert it with `%s`, and use the new .pem file", path, command)
+		return i18n.Errorf("%s is a private key in DER; convert it with `%s`, and use the new .pem file", path, command)
 	case isEncryptedDERKey(content):
 		return errEncrypted(path, fmt.Sprintf("openssl pkcs8 -inform DER -in %s -out %s", in, out))
 	}
@@ -57,7 +57,7 @@ func needsDecryption(path string, content []byte) error {
 }
 
 func errEncrypted(path, command string) error {
-	return textfile.Errorf("the private key in %s is encrypted with a password; remove the password with `%s`, and set key_file to the new .pem file", path, command)
+	return i18n.Errorf("the private key in %s is encrypted with a password; remove the password with `%s`, and set key_file to the new .pem file", path, command)
 }
 
 // isJavaKeyStore recognises the types JKS and JCEKS by their magic numbers.

@@ -11,7 +11,7 @@ import (
 	"slices"
 
 	"smppbridge/configs/credfile"
-	"smppbridge/configs/textfile"
+	"smppbridge/configs/i18n"
 )
 
 // pair parses the certificate, its chain and its key. It tolerates damaged blocks, because no client
@@ -34,7 +34,7 @@ func (f *watcher) pair(contents [][]byte) (tls.Certificate, error) {
 func readCertificates(path string, content []byte) (certs []*x509.Certificate, damage []error) {
 	for _, b := range scanBlocks(content) {
 		if b.Block == nil {
-			damage = append(damage, textfile.Errorf("%s, line %d: the PEM block is damaged or incomplete", path, b.line))
+			damage = append(damage, i18n.Errorf("%s, line %d: the PEM block is damaged or incomplete", path, b.line))
 			continue
 		}
 		if b.Type != "CERTIFICATE" {
@@ -42,7 +42,7 @@ func readCertificates(path string, content []byte) (certs []*x509.Certificate, d
 		}
 		cert, err := x509.ParseCertificate(b.Bytes)
 		if err != nil {
-			damage = append(damage, textfile.Errorf("%s, line %d: the PEM block is damaged or is not a valid certificate (%s)", path, b.line, err.Error()))
+			damage = append(damage, i18n.Errorf("%s, line %d: the PEM block is damaged or is not a valid certificate (%s)", path, b.line, err.Error()))
 			continue
 		}
 		certs = append(certs, cert)
@@ -154,7 +154,7 @@ func (f *watcher) explainPair(contents [][]byte, err error) error {
 	if formatErr != nil {
 		return formatErr
 	}
-	err = textfile.Errorf("TLS certificate %s and key %s: %w", certPath, keyPath, err)
+	err = i18n.Errorf("TLS certificate %s and key %s: %w", certPath, keyPath, err)
 	_, damage := readCertificates(certPath, credfile.PEM(contents[certFile]))
 	if keyPath != certPath {
 		_, keyDamage := readCertificates(keyPath, credfile.PEM(contents[keyFile]))

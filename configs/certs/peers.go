@@ -11,7 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"smppbridge/configs/textfile"
+	"smppbridge/configs/i18n"
 )
 
 // A peer is refused with one of these errors or with an error from crypto/x509.
@@ -81,7 +81,7 @@ func (p *Peers) build(contents [][]byte) error {
 	is := &identity{pair: pair, cas: cas, ends: pair.Leaf.NotAfter}
 	chain, err := parse(pair.Certificate)
 	if err != nil {
-		return textfile.Errorf("TLS certificate %s: %w", p.files[certFile].path, err)
+		return i18n.Errorf("TLS certificate %s: %w", p.files[certFile].path, err)
 	}
 	for _, usage := range []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth} {
 		chains, err := p.verify(is, chain, usage)
@@ -90,7 +90,7 @@ func (p *Peers) build(contents [][]byte) error {
 		case errors.As(err, &invalid) && invalid.Reason == x509.Expired && p.now.Load() == nil:
 			p.log.Warn("other nodes will refuse this certificate", "file", p.files[certFile].path, "err", err)
 		case err != nil:
-			return textfile.Errorf("TLS certificate %s: other nodes would refuse it as a %s certificate: %w", p.files[certFile].path, role(usage), err)
+			return i18n.Errorf("TLS certificate %s: other nodes would refuse it as a %s certificate: %w", p.files[certFile].path, role(usage), err)
 		default:
 			is.ends = latestExpiry(chains)
 		}

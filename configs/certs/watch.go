@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"smppbridge/configs/credfile"
-	"smppbridge/configs/textfile"
+	"smppbridge/configs/i18n"
 )
 
 // checkInterval is how often the certificate files are checked for changes.
@@ -22,8 +22,8 @@ const checkInterval = 10 * time.Second
 
 // Errors for files that are readable but unusable.
 var (
-	errNoCA    = textfile.Errorf("no certificate in it")
-	errOpenKey = textfile.Errorf("others can read it; make it 0600, or 0640 with owner root and the node's own group")
+	errNoCA    = i18n.Errorf("no certificate in it")
+	errOpenKey = i18n.Errorf("others can read it; make it 0600, or 0640 with owner root and the node's own group")
 )
 
 // A file is a watched path, with a description for error messages.
@@ -105,7 +105,7 @@ func (f *watcher) read() ([][]byte, error) {
 			err = checkPrivate(file.path)
 		}
 		if err != nil {
-			return contents, textfile.Errorf("read TLS %s: %w", file.what, err)
+			return contents, i18n.Errorf("read TLS %s: %w", file.what, err)
 		}
 		contents = append(contents, b)
 	}
@@ -117,7 +117,7 @@ func (f *watcher) read() ([][]byte, error) {
 func checkPrivate(path string) error {
 	info, err := os.Stat(path)
 	if err == nil && info.Mode().Perm()&0o007 != 0 {
-		err = textfile.Errorf("%s: mode %04o: %w", path, info.Mode().Perm(), errOpenKey)
+		err = i18n.Errorf("%s: mode %04o: %w", path, info.Mode().Perm(), errOpenKey)
 	}
 	return err
 }
@@ -135,18 +135,18 @@ func (f *watcher) pool(contents [][]byte) (*x509.CertPool, error) {
 		}
 		n++
 		if block.Type != "CERTIFICATE" {
-			return nil, textfile.Errorf("%s %s: item %d is a %s, not a certificate", file.what, file.path, n, block.Type)
+			return nil, i18n.Errorf("%s %s: item %d is a %s, not a certificate", file.what, file.path, n, block.Type)
 		}
 		cert, err := x509.ParseCertificate(block.Bytes)
 		if err != nil {
-			return nil, textfile.Errorf("%s %s: item %d: %w", file.what, file.path, n, err)
+			return nil, i18n.Errorf("%s %s: item %d: %w", file.what, file.path, n, err)
 		}
 		pool.AddCert(cert)
 	}
 	// pem.Decode silently skips malformed blocks, so count the BEGIN lines to detect them.
 	switch begun := bytes.Count(text, []byte("-----BEGIN ")); {
 	case begun != n:
-		return nil, textfile.Errorf("%s %s: %d PEM blocks begin, but only %d are complete", file.what, file.path, begun, n)
+		return nil, i18n.Errorf("%s %s: %d PEM blocks begin, but only %d are complete", file.what, file.path, begun, n)
 	case n == 0:
 		return nil, cmp.Or(needsConversion(file.path, contents[caFile]), fmt.Errorf("%s %s: %w", file.what, file.path, errNoCA))
 	}

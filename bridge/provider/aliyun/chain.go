@@ -5,14 +5,14 @@ import (
 	"os"
 	"strings"
 
-	"smppbridge/configs/textfile"
+	"smppbridge/configs/i18n"
 )
 
 // machineFile holds the machine's product name, as reported by the firmware.
 const machineFile = "/sys/class/dmi/id/product_name"
 
 // errNothing means that FromChain found no source of credentials.
-var errNothing = textfile.Errorf("credentials chain: found no AccessKey in the environment, OIDC token, profile or ECS instance; configure a source")
+var errNothing = i18n.Errorf("credentials chain: found no AccessKey in the environment, OIDC token, profile or ECS instance; configure a source")
 
 // FromChain looks for credentials in the same places as Alibaba Cloud's tools, in this order:
 //

@@ -6,7 +6,7 @@ import (
 	"log/slog"
 	"os"
 
-	"smppbridge/configs/textfile"
+	"smppbridge/configs/i18n"
 )
 
 // Credentials provides the AccessKey for the next API call. Implementations are safe for
@@ -25,7 +25,7 @@ type Keys struct{ reveal func() *accessKey }
 type accessKey struct{ id, secret, token string }
 
 // errKeys means that an AccessKey is malformed.
-var errKeys = textfile.Errorf("AccessKey id and secret must be printable ASCII without spaces")
+var errKeys = i18n.Errorf("AccessKey id and secret must be printable ASCII without spaces")
 
 // newKeys validates an AccessKey and wraps it in Keys. The id and the security token are sent
 // in HTTP headers, so they must not contain line breaks.
@@ -105,11 +105,11 @@ func FromEnv() (Credentials, error) {
 		id = os.Getenv(envKeyIDOld)
 	}
 	if id == "" || os.Getenv(envSecret) == "" {
-		return nil, textfile.Errorf("environment: %s and %s must be set", envKeyID, envSecret)
+		return nil, i18n.Errorf("environment: %s and %s must be set", envKeyID, envSecret)
 	}
 	c, err := Static(id, os.Getenv(envSecret), os.Getenv(envToken))
 	if err != nil {
-		return nil, textfile.Errorf("environment: %w", err)
+		return nil, i18n.Errorf("environment: %w", err)
 	}
 	return c, nil
 }

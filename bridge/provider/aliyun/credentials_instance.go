@@ -12,7 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"smppbridge/configs/textfile"
+	"smppbridge/configs/i18n"
 )
 
 const (
@@ -48,10 +48,10 @@ var roleShape = regexp.MustCompile(`^[A-Za-z0-9._-]{1,64}$`)
 // fetch continues without a token. ALIBABA_CLOUD_IMDSV1_DISABLED=true disables this fallback.
 func FromInstance(role InstanceRole, log *slog.Logger) (*Temporary, error) {
 	if role.Name != "" && !roleShape.MatchString(role.Name) {
-		return nil, textfile.Errorf("instance: invalid RAM role name")
+		return nil, i18n.Errorf("instance: invalid RAM role name")
 	}
 	if isTrue(os.Getenv(envMetadataOff)) {
-		return nil, textfile.Errorf("instance: the environment variable %s disables the metadata service", envMetadataOff)
+		return nil, i18n.Errorf("instance: the environment variable %s disables the metadata service", envMetadataOff)
 	}
 	if role.Endpoint == "" {
 		role.Endpoint = metadataEndpoint

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"smppbridge/configs/credfile"
-	"smppbridge/configs/textfile"
+	"smppbridge/configs/i18n"
 )
 
 const (
@@ -45,11 +45,11 @@ func FromProfile(path, name string, log *slog.Logger) (Credentials, error) {
 	name = cmp.Or(name, os.Getenv(envProfile), defaultProfile)
 	text, err := credfile.ReadPrivate(path, maxKeyFile)
 	if err != nil {
-		return nil, textfile.Errorf("credentials profile: %w", err)
+		return nil, i18n.Errorf("credentials profile: %w", err)
 	}
 	c, err := openProfile(path, name, profile(text, name), log)
 	if err != nil {
-		return nil, textfile.Errorf("credentials profile [%s]: %w", name, err)
+		return nil, i18n.Errorf("credentials profile [%s]: %w", name, err)
 	}
 	return c, nil
 }
@@ -61,7 +61,7 @@ func openProfile(path, name string, p map[string]string, log *slog.Logger) (Cred
 	if seconds := p["duration_seconds"]; seconds != "" {
 		n, err := strconv.ParseUint(seconds, 10, 20)
 		if err != nil {
-			return nil, textfile.Errorf("duration_seconds is not a number of seconds")
+			return nil, i18n.Errorf("duration_seconds is not a number of seconds")
 		}
 		role.Duration = time.Duration(n) * time.Second
 	}
@@ -79,7 +79,7 @@ func openProfile(path, name string, p map[string]string, log *slog.Logger) (Cred
 	case "oidc_role_arn":
 		return temporary(AssumeRoleWithOIDC(OIDCRole{role, p["oidc_provider_arn"], p["oidc_token_file_path"]}, log))
 	}
-	return nil, textfile.Errorf("type must be access_key, sts, ecs_ram_role, ram_role_arn or oidc_role_arn")
+	return nil, i18n.Errorf("type must be access_key, sts, ecs_ram_role, ram_role_arn or oidc_role_arn")
 }
 
 // profileKeys returns a parser for the AccessKey of the named profile.

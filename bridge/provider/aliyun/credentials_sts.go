@@ -20,6 +20,7 @@ import (
 
 	"smppbridge/bridge/provider/httpcall"
 	"smppbridge/configs/credfile"
+	"smppbridge/configs/i18n"
 	"smppbridge/configs/textfile"
 )
 
@@ -70,11 +71,11 @@ type OIDCRole struct {
 // Run on base as well.
 func AssumeRole(base Credentials, role Role, log *slog.Logger) (*Temporary, error) {
 	if base == nil {
-		return nil, textfile.Errorf("assume role: no base credentials")
+		return nil, i18n.Errorf("assume role: no base credentials")
 	}
 	s, err := newSTS(role)
 	if err != nil {
-		return nil, textfile.Errorf("assume role: %w", err)
+		return nil, i18n.Errorf("assume role: %w", err)
 	}
 	t := newTemporary(&assumeRole{s, base}, log)
 	s.now = t.serviceTime
@@ -93,9 +94,9 @@ func AssumeRoleWithOIDC(role OIDCRole, log *slog.Logger) (*Temporary, error) {
 	case err != nil:
 		return nil, fmt.Errorf("oidc: %w", err)
 	case !arnShape.MatchString(role.Provider):
-		return nil, textfile.Errorf("oidc: the provider must be an ARN like acs:ram::1234567890123456:oidc-provider/name")
+		return nil, i18n.Errorf("oidc: the provider must be an ARN like acs:ram::1234567890123456:oidc-provider/name")
 	case role.TokenFile == "":
-		return nil, textfile.Errorf("oidc: no token file")
+		return nil, i18n.Errorf("oidc: no token file")
 	}
 	t := newTemporary(&oidc{s, role.Provider, role.TokenFile}, log)
 	s.now = t.serviceTime
@@ -129,13 +130,13 @@ func newSTS(role Role) (*sts, error) {
 	case err != nil:
 		return nil, err
 	case !arnShape.MatchString(role.ARN):
-		return nil, textfile.Errorf("the role must be an ARN like acs:ram::1234567890123456:role/name")
+		return nil, i18n.Errorf("the role must be an ARN like acs:ram::1234567890123456:role/name")
 	case !sessionShape.MatchString(role.SessionName):
-		return nil, textfile.Errorf("the session name must have 2 to 64 letters, digits and .@_-")
+		return nil, i18n.Errorf("the session name must have 2 to 64 letters, digits and .@_-")
 	case role.Duration < 15*time.Minute || role.Duration > 12*time.Hour:
-		return nil, textfile.Errorf("the duration must be 15 minutes to 12 hours")
+		return nil, i18n.Errorf("the duration must be 15 minutes to 12 hours")
 	case !printable(role.ExternalID):
-		return nil, textfile.Errorf("the external id must be printable ASCII without spaces")
+		return nil, i18n.Errorf("the external id must be printable ASCII without spaces")
 	}
 	proxy, err := httpcall.ProxyFor(target)
 	if err != nil {
@@ -154,10 +155,10 @@ func stsURL(endpoint string) (*url.URL, error) {
 	}
 	u, err := url.Parse(scheme + "://" + endpoint + "/")
 	if err != nil || u.Host != endpoint || u.Hostname() == "" {
-		return nil, textfile.Errorf("the endpoint of STS must be host or host:port")
+		return nil, i18n.Errorf("the endpoint of STS must be host or host:port")
 	}
 	if ip := net.ParseIP(u.Hostname()); scheme == "http" && (ip == nil || !ip.IsLoopback()) {
-		return nil, textfile.Errorf("the STS endpoint may use http:// on a loopback address only")
+		return nil, i18n.Errorf("the STS endpoint may use http:// on a loopback address only")
 	}
 	return u, nil
 }

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"smppbridge/configs/credfile"
+	"smppbridge/configs/i18n"
 	"smppbridge/configs/textfile"
 )
 
@@ -50,7 +51,7 @@ func FromFile(path string) (Credentials, error) {
 func ParseKeys(content []byte) (Keys, error) {
 	keys, err := parseKeys(string(content))
 	if err != nil {
-		return Keys{}, textfile.Errorf("key file: %w", err)
+		return Keys{}, i18n.Errorf("key file: %w", err)
 	}
 	return keys, nil
 }
@@ -98,7 +99,7 @@ func (f *keyFile) Keys() (Keys, error) {
 	f.checked = now
 	info, err := os.Stat(f.path)
 	if err != nil {
-		f.seen, f.keys, f.err = nil, Keys{}, textfile.Errorf("key file: %w", credfile.WithoutPath(err))
+		f.seen, f.keys, f.err = nil, Keys{}, i18n.Errorf("key file: %w", credfile.WithoutPath(err))
 		return f.keys, f.err
 	}
 	isUnchanged := f.seen != nil && os.SameFile(info, f.seen) && info.ModTime().Equal(f.seen.ModTime()) &&
@@ -116,17 +117,17 @@ func (f *keyFile) Keys() (Keys, error) {
 func (f *keyFile) read() (Keys, error) {
 	text, err := credfile.ReadPrivate(f.path, maxKeyFile)
 	if err != nil {
-		return Keys{}, textfile.Errorf("key file: %w", err)
+		return Keys{}, i18n.Errorf("key file: %w", err)
 	}
 	keys, err := f.parse(text)
 	if err != nil {
-		return Keys{}, textfile.Errorf("key file: %w", err)
+		return Keys{}, i18n.Errorf("key file: %w", err)
 	}
 	return keys, nil
 }
 
 var (
-	errKeyForm = textfile.Errorf("want two lines, id and secret, or the keys access_key_id and access_key_secret, or the console's AccessKey.csv")
+	errKeyForm = i18n.Errorf("want two lines, id and secret, or the keys access_key_id and access_key_secret, or the console's AccessKey.csv")
 	// keyNames lists the parts of an AccessKey. A file that omits the names must list the
 	// values in this order.
 	keyNames = [3]string{"access_key_id", "access_key_secret", "security_token"}
@@ -153,11 +154,11 @@ func parseKeys(content string) (Keys, error) {
 	for i, line := range found {
 		values[i] = credfile.Value(line.Raw)
 		if !printable(values[i]) || fileSyntax.MatchString(values[i]) {
-			return Keys{}, textfile.Errorf("line %d: %s has spaces, punctuation or other characters that are invalid in a key", line.Number, keyNames[i])
+			return Keys{}, i18n.Errorf("line %d: %s has spaces, punctuation or other characters that are invalid in a key", line.Number, keyNames[i])
 		}
 	}
 	if i := slices.Index(values[:2], ""); i >= 0 {
-		return Keys{}, textfile.Errorf("%s is missing; %w", keyNames[i], errKeyForm)
+		return Keys{}, i18n.Errorf("%s is missing; %w", keyNames[i], errKeyForm)
 	}
 	return newKeys(values[0], values[1], values[2])
 }
@@ -185,7 +186,7 @@ func findKey(lines []credfile.Line, declared rune) (found keyLines, err error) {
 		// value. A base64 value may end in "=". Any other "=" or ":" suggests an unknown
 		// setting.
 		if i >= len(found) || strings.ContainsAny(strings.TrimRight(credfile.Value(line.Text), "="), "=:") {
-			return found, textfile.Errorf("line %d: %w", line.Number, errKeyForm)
+			return found, i18n.Errorf("line %d: %w", line.Number, errKeyForm)
 		}
 		found[i] = credfile.Line{Number: line.Number, Raw: line.Text}
 	}
@@ -210,14 +211,14 @@ func namedKey(lines []credfile.Line) (found keyLines, err error) {
 			sections++
 		}
 		if sections > 1 || sections == 1 && line.Name == "role_arn" {
-			return found, textfile.Errorf("line %d: a file with several profiles or a role needs source: profile", line.Number)
+			return found, i18n.Errorf("line %d: a file with several profiles or a role needs source: profile", line.Number)
 		}
 		switch i := keyPart(line.Name); {
 		case i < 0:
 		case found[i].Name == "" || found[i].Name == line.Name || line.Name == keyNames[i]:
 			found[i] = line
 		case found[i].Name != keyNames[i] && found[i].Raw != line.Raw:
-			return found, textfile.Errorf("line %d: a second %s; keep one key in the file", line.Number, keyNames[i])
+			return found, i18n.Errorf("line %d: a second %s; keep one key in the file", line.Number, keyNames[i])
 		}
 	}
 	return found, nil
@@ -229,11 +230,11 @@ func tableKey(header []string, rows []credfile.Line, comma rune) (found keyLines
 		cells := csvCells(row.Text, comma)
 		switch {
 		case len(cells) != len(header):
-			return found, textfile.Errorf("line %d: want %d columns, as in the header", row.Number, len(header))
+			return found, i18n.Errorf("line %d: want %d columns, as in the header", row.Number, len(header))
 		case strings.Join(cells, "") == "":
 			continue
 		case found[0].Number != 0:
-			return found, textfile.Errorf("line %d: a second key; keep one key in the file", row.Number)
+			return found, i18n.Errorf("line %d: a second key; keep one key in the file", row.Number)
 		}
 		for column, name := range header {
 			if i := keyPart(name); i >= 0 {

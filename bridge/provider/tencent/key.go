@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"smppbridge/configs/credfile"
+	"smppbridge/configs/i18n"
 	"smppbridge/configs/textfile"
 )
 
@@ -18,7 +19,7 @@ const (
 )
 
 var (
-	errKeyFormat = textfile.Errorf("want two lines with secret_id and secret_key, or a CSV file with one key")
+	errKeyFormat = i18n.Errorf("want two lines with secret_id and secret_key, or a CSV file with one key")
 	keyPartShape = regexp.MustCompile(`^[\w+/.-]+=*$`)
 )
 
@@ -76,7 +77,7 @@ func parseKey(text string) (key, error) {
 			continue
 		}
 		if i >= len(parts) || parts[i] != "" || !keyPartShape.MatchString(value) {
-			return key{}, textfile.Errorf("line %d: %w", line.Number, errKeyFormat)
+			return key{}, i18n.Errorf("line %d: %w", line.Number, errKeyFormat)
 		}
 		parts[i] = value
 	}

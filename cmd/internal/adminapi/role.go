@@ -3,7 +3,7 @@ package adminapi
 import (
 	"slices"
 
-	"smppbridge/configs/textfile"
+	"smppbridge/configs/i18n"
 )
 
 // CookieName is the name of the cookie that holds a browser's login token.
@@ -30,5 +30,5 @@ func ParseRole(name string) (Role, error) {
 	if i := slices.Index(roleNames, name); i > 0 {
 		return Role(i), nil
 	}
-	return None, textfile.Errorf("the role must be view, operate or admin")
+	return None, i18n.Errorf("the role must be view, operate or admin")
 }

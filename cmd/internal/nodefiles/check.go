@@ -10,7 +10,7 @@ import (
 	"slices"
 
 	"smppbridge/configs"
-	"smppbridge/configs/textfile"
+	"smppbridge/configs/i18n"
 )
 
 // Check opens all files that a node needs, and returns all errors. Some settings depend on
@@ -80,7 +80,7 @@ func (c *checker) canRead(key string, files ...string) bool {
 		return false
 	}
 	if slices.ContainsFunc(files, configs.IsUnresolved) {
-		c.warnings = append(c.warnings, textfile.Errorf("%s: not checked; set CREDENTIALS_DIRECTORY to a folder with the service's credentials", key))
+		c.warnings = append(c.warnings, i18n.Errorf("%s: not checked; set CREDENTIALS_DIRECTORY to a folder with the service's credentials", key))
 		return false
 	}
 	return true
@@ -98,7 +98,7 @@ func (c *checker) credential(name string, cred configs.Credential, log *slog.Log
 	needsEnvironment := cred.File == "" || cred.Source == "oidc"
 	hasEnvironment := c.isEnvironmentKnown != nil && c.isEnvironmentKnown(name, cred)
 	if err != nil && needsEnvironment && !hasEnvironment {
-		c.warnings = append(c.warnings, textfile.Errorf("%w; the node starts only if the service's environment provides these credentials", err))
+		c.warnings = append(c.warnings, i18n.Errorf("%w; the node starts only if the service's environment provides these credentials", err))
 		return
 	}
 	c.faults = append(c.faults, err)

@@ -8,7 +8,7 @@ import (
 	"smppbridge/bridge/provider/tencent"
 	"smppbridge/bridge/provider/upstream"
 	"smppbridge/configs"
-	"smppbridge/configs/textfile"
+	"smppbridge/configs/i18n"
 )
 
 // Credentials opens the configured sources of Alibaba Cloud AccessKeys. A source can depend on
@@ -57,7 +57,7 @@ func openCredential(c configs.Credential, base aliyun.Credentials, log *slog.Log
 	case "file":
 		creds, err := aliyun.FromFile(c.File)
 		if err != nil {
-			return nil, textfile.Errorf("file %s: %w", c.File, err)
+			return nil, i18n.Errorf("file %s: %w", c.File, err)
 		}
 		return creds, nil
 	case "profile":
@@ -105,7 +105,7 @@ func TencentKeys(cfg map[string]configs.Credential) (map[string]*tencent.KeyFile
 		}
 		file, err := tencent.OpenKeyFile(c.File)
 		if err != nil {
-			return nil, textfile.Errorf("credentials.%s: file %s: %w", name, c.File, err)
+			return nil, i18n.Errorf("credentials.%s: file %s: %w", name, c.File, err)
 		}
 		m[name] = file
 	}

@@ -9,6 +9,7 @@ import (
 
 	"smppbridge/configs"
 	"smppbridge/configs/credfile"
+	"smppbridge/configs/i18n"
 	"smppbridge/configs/textfile"
 )
 
@@ -73,23 +74,23 @@ func (f *RobotFile) LastUsable() (Robot, error) {
 // Lark and private installations have their own hosts.
 func ParseRobot(content string) (r Robot, err error) {
 	if len(content) > maxRobotFile {
-		return r, textfile.Errorf("the robot's URL and secret are longer than %d bytes", maxRobotFile)
+		return r, i18n.Errorf("the robot's URL and secret are longer than %d bytes", maxRobotFile)
 	}
 	if textfile.LacksBOM(content) {
 		return r, textfile.ErrNoBOM
 	}
 	lines := strings.Fields(credfile.Folded(content))
 	if len(lines) == 0 || len(lines) > 2 {
-		return r, textfile.Errorf("the first line must be the robot's URL, and only its secret may follow")
+		return r, i18n.Errorf("the first line must be the robot's URL, and only its secret may follow")
 	}
 	if len(lines) == 2 {
 		r.Secret = credfile.Unquote(lines[1])
 	}
 	if r.URL, err = url.Parse(credfile.Unquote(lines[0])); err != nil || r.URL.Hostname() == "" {
-		return r, textfile.Errorf("the first line is not a URL")
+		return r, i18n.Errorf("the first line is not a URL")
 	}
 	if host, _ := netip.ParseAddr(r.URL.Hostname()); r.URL.Scheme != "https" && (r.URL.Scheme != "http" || !host.IsLoopback()) {
-		return r, textfile.Errorf("the URL must begin with https://")
+		return r, i18n.Errorf("the URL must begin with https://")
 	}
 	_, hook, _ := strings.Cut(r.URL.Path, "/open-apis/bot/v2/hook/")
 	switch query := r.URL.Query(); {
@@ -98,10 +99,10 @@ func ParseRobot(content string) (r Robot, err error) {
 	case strings.HasSuffix(r.URL.Path, "/robot/send") && query.Get("access_token") != "":
 		r.Service = DingTalk
 	case !strings.HasSuffix(r.URL.Path, "/cgi-bin/webhook/send") || query.Get("key") == "":
-		return r, textfile.Errorf("the URL is not that of a group robot; expected /robot/send?access_token=… (DingTalk), " +
+		return r, i18n.Errorf("the URL is not that of a group robot; expected /robot/send?access_token=… (DingTalk), " +
 			"/cgi-bin/webhook/send?key=… (WeCom) or /open-apis/bot/v2/hook/… (Feishu)")
 	case r.Secret != "":
-		return r, textfile.Errorf("a robot of WeCom has no secret; remove the second line")
+		return r, i18n.Errorf("a robot of WeCom has no secret; remove the second line")
 	default:
 		r.Service = WeCom
 	}

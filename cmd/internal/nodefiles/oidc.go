@@ -6,7 +6,7 @@ import (
 
 	"smppbridge/configs"
 	"smppbridge/configs/credfile"
-	"smppbridge/configs/textfile"
+	"smppbridge/configs/i18n"
 )
 
 const maxOIDCSecretFile = 4096 // maximum file size in bytes
@@ -22,7 +22,7 @@ func OIDCSecret(c configs.OIDC) (string, error) {
 	}
 	secret := credfile.Unquote(strings.TrimSpace(credfile.Folded(content)))
 	if secret == "" {
-		return "", textfile.Errorf("http.oidc.client_secret_file: %s is empty", c.ClientSecretFile)
+		return "", i18n.Errorf("http.oidc.client_secret_file: %s is empty", c.ClientSecretFile)
 	}
 	return secret, nil
 }

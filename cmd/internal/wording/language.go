@@ -12,7 +12,7 @@
 //
 // The second way uses the English format as the key, for [Language.Sprintf]. The files
 // phrases/NAME.yaml have the Chinese for each format. Packages outside cmd keep a format with
-// textfile.Errorf, for [Language.Explain]. A test finds the formats in the sources, and prints each
+// i18n.Errorf, for [Language.Explain]. A test finds the formats in the sources, and prints each
 // line that these files lack.
 //
 // All help of smppctl is translated likewise, by [Language.Help] and help.yaml.

@@ -22,7 +22,7 @@ const maxFaults = 100 // that Explain lists
 // chinesePhrases maps the English formats of errors and warnings to Chinese formats.
 var chinesePhrases = sync.OnceValue(func() map[string]string { return readTable[string]("phrases/*.yaml") })
 
-// A phrased error has kept its format and arguments, like a result of textfile.Errorf.
+// A phrased error has kept its format and arguments, like a result of i18n.Errorf.
 type phrased interface {
 	Phrase() (format string, args []any)
 }

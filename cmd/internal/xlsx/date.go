@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"smppbridge/configs/textfile"
+	"smppbridge/configs/i18n"
 )
 
 const (
@@ -17,7 +17,7 @@ const (
 )
 
 // ErrNoDate means that a cell in the format of a date has no day. Excel displays it as 1900/1/0.
-var ErrNoDate = textfile.Errorf("the date is 0, which a formula gives for an empty cell; enter the date")
+var ErrNoDate = i18n.Errorf("the date is 0, which a formula gives for an empty cell; enter the date")
 
 func epoch(date1904 bool) time.Time {
 	if date1904 {

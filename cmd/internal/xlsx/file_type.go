@@ -4,7 +4,7 @@ import (
 	"bytes"
 	"regexp"
 
-	"smppbridge/configs/textfile"
+	"smppbridge/configs/i18n"
 )
 
 // These are the first bytes of .xlsx and .xls files.
@@ -31,16 +31,16 @@ func IsWorkbook(data []byte) bool {
 }
 
 func unreadable(fileType error) error {
-	return textfile.Errorf("this is %s; open it in a spreadsheet, and save it as .xlsx or CSV", fileType)
+	return i18n.Errorf("this is %s; open it in a spreadsheet, and save it as .xlsx or CSV", fileType)
 }
 
 // CheckFileType refuses the workbooks that are no ZIP archives.
 func CheckFileType(data []byte) error {
 	switch {
 	case bytes.HasPrefix(data, []byte(xlsMagic)):
-		return textfile.Errorf("this is an .xls file or has a password; save it as .xlsx or CSV without a password")
+		return i18n.Errorf("this is an .xls file or has a password; save it as .xlsx or CSV without a password")
 	case isMarkup(data):
-		return unreadable(textfile.Errorf("an HTML or XML file"))
+		return unreadable(i18n.Errorf("an HTML or XML file"))
 	}
 	return nil
 }
@@ -49,9 +49,9 @@ func CheckFileType(data []byte) error {
 func (w *Workbook) checkArchiveType() error {
 	switch {
 	case w.parts["xl/workbook.bin"] != nil:
-		return unreadable(textfile.Errorf("an .xlsb file"))
+		return unreadable(i18n.Errorf("an .xlsb file"))
 	case w.parts["content.xml"] != nil && w.parts["meta-inf/manifest.xml"] != nil:
-		return unreadable(textfile.Errorf("an OpenDocument file (.ods)"))
+		return unreadable(i18n.Errorf("an OpenDocument file (.ods)"))
 	}
 	return nil
 }

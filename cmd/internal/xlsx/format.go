@@ -9,11 +9,11 @@ import (
 	"strings"
 	"unicode"
 
-	"smppbridge/configs/textfile"
+	"smppbridge/configs/i18n"
 )
 
 // ErrFormat means that this package does not know how Excel displays a cell.
-var ErrFormat = textfile.Errorf("the cell's format is not supported; choose another format, or save the sheet as CSV")
+var ErrFormat = i18n.Errorf("the cell's format is not supported; choose another format, or save the sheet as CSV")
 
 // builtIn has the formats that a file only names by number (ECMA-376, part 1, 18.8.30). Those
 // that depend on the region have their Chinese form.

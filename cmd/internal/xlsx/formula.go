@@ -6,11 +6,11 @@ import (
 	"strconv"
 	"strings"
 
-	"smppbridge/configs/textfile"
+	"smppbridge/configs/i18n"
 )
 
 // ErrUncomputed means that the file has only a placeholder for the result of a formula.
-var ErrUncomputed = textfile.Errorf("the formula has not been computed; open the file in Excel or WPS, and save it")
+var ErrUncomputed = i18n.Errorf("the formula has not been computed; open the file in Excel or WPS, and save it")
 
 var sheetRecalculates = regexp.MustCompile(`sheetCalcPr\s[^<>]*fullCalcOnLoad=["'](?:1|true)`)
 

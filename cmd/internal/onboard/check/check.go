@@ -12,7 +12,7 @@ import (
 	"smppbridge/cmd/internal/onboard/calendar"
 	"smppbridge/cmd/internal/onboard/drafts"
 	"smppbridge/cmd/internal/wording"
-	"smppbridge/configs/textfile"
+	"smppbridge/configs/i18n"
 )
 
 const (
@@ -52,9 +52,9 @@ func (fs Findings) HasError() bool {
 	return slices.ContainsFunc(fs, func(f Finding) bool { return f.Error })
 }
 
-func (fs *Findings) fail(format string, args ...any) { fs.add(true, textfile.Errorf(format, args...)) }
+func (fs *Findings) fail(format string, args ...any) { fs.add(true, i18n.Errorf(format, args...)) }
 
-func (fs *Findings) warn(format string, args ...any) { fs.add(false, textfile.Errorf(format, args...)) }
+func (fs *Findings) warn(format string, args ...any) { fs.add(false, i18n.Errorf(format, args...)) }
 
 func (fs *Findings) add(isError bool, cause error) {
 	*fs = append(*fs, Finding{Error: isError, Text: cause.Error(), Cause: cause})
@@ -81,13 +81,13 @@ func All(list []*drafts.Draft) map[*drafts.Draft]Findings {
 	set, _ := template.New(valid, nil)
 	overlaps, _ := set.Overlaps(nil)
 	for _, o := range overlaps {
-		warn(o.Winner, textfile.Errorf("also matches texts of draft %d", byCode[o.Loser].ID))
+		warn(o.Winner, i18n.Errorf("also matches texts of draft %d", byCode[o.Loser].ID))
 		if o.Hidden {
-			warn(o.Loser, textfile.Errorf("would never be used: draft %d matches all its texts", byCode[o.Winner].ID))
+			warn(o.Loser, i18n.Errorf("would never be used: draft %d matches all its texts", byCode[o.Winner].ID))
 		}
 	}
 	for _, pair := range set.Variants() {
-		warn(pair[1], textfile.Errorf("differs from draft %d only in punctuation or white space: join them", byCode[pair[0]].ID))
+		warn(pair[1], i18n.Errorf("differs from draft %d only in punctuation or white space: join them", byCode[pair[0]].ID))
 	}
 	return found
 }
@@ -149,7 +149,7 @@ func fixedCalendar(d *drafts.Draft) Findings {
 	if words == nil {
 		return nil
 	}
-	cause := textfile.Errorf("has %s as fixed text: texts about another day, month or year will be refused", strings.Join(words, ", "))
+	cause := i18n.Errorf("has %s as fixed text: texts about another day, month or year will be refused", strings.Join(words, ", "))
 	return Findings{{Text: cause.Error(), Cause: cause, advice: true}}
 }
 

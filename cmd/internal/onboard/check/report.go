@@ -9,7 +9,7 @@ import (
 	"smppbridge/bridge/template"
 	"smppbridge/cmd/internal/onboard/drafts"
 	"smppbridge/cmd/internal/wording"
-	"smppbridge/configs/textfile"
+	"smppbridge/configs/i18n"
 )
 
 // Report checks all drafts (proposed templates) in c and prints the errors and warnings. An
@@ -45,7 +45,7 @@ func Report(out io.Writer, words *wording.Language, path string, c *drafts.Conte
 			}
 		}
 		if d.Agreed && fs.HasError() {
-			result = textfile.Errorf("some drafts that are marked as agreed have errors")
+			result = i18n.Errorf("some drafts that are marked as agreed have errors")
 		}
 	}
 	fmt.Fprintln(&b, words.Sprintf("%s: %d drafts, %d errors, %d warnings", path, len(c.Drafts), errorCount, warnings))
@@ -59,7 +59,7 @@ func (fs *Findings) signature(name string, approved func(string) bool) {
 		return
 	}
 	for _, f := range template.LintSignature(name) {
-		fs.add(f.Warning, textfile.Errorf("%s %v", name, errors.New(f.Text)))
+		fs.add(f.Warning, i18n.Errorf("%s %v", name, errors.New(f.Text)))
 	}
 	if !approved(name) {
 		fs.fail("has the signature %s, which is not approved", name)
@@ -73,13 +73,13 @@ func Hints(d *drafts.Draft) (hints []error) {
 		return nil
 	}
 	if d.IsVerbatim() {
-		hints = append(hints, textfile.Errorf("all its texts are the same, so this is a real text: check it for names before you file it"))
+		hints = append(hints, i18n.Errorf("all its texts are the same, so this is a real text: check it for names before you file it"))
 	}
 	switch {
 	case d.PrefersWhole():
-		hints = append(hints, textfile.Errorf(`the code seems of no use without the rest: answer "whole" in the review to file the whole text as a notice`))
+		hints = append(hints, i18n.Errorf(`the code seems of no use without the rest: answer "whole" in the review to file the whole text as a notice`))
 	case d.Whole() != nil:
-		hints = append(hints, textfile.Errorf(`the answer "whole" in the review files the whole text as a notice, which the auditor may refuse`))
+		hints = append(hints, i18n.Errorf(`the answer "whole" in the review files the whole text as a notice, which the auditor may refuse`))
 	}
 	return hints
 }

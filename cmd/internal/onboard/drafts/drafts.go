@@ -21,7 +21,7 @@ import (
 	"time"
 
 	"smppbridge/bridge/template"
-	"smppbridge/configs/textfile"
+	"smppbridge/configs/i18n"
 )
 
 // These are the values of Draft.Class. The gateway's policy has built-in message classes with
@@ -186,7 +186,7 @@ func (d *Draft) Type() string {
 }
 
 // Note adds a warning to d.Notes, unless it is there already.
-func (d *Draft) Note(format string, args ...any) { d.AddNote(textfile.Errorf(format, args...)) }
+func (d *Draft) Note(format string, args ...any) { d.AddNote(i18n.Errorf(format, args...)) }
 
 // AddNote is like Note, for a warning that exists as an error.
 func (d *Draft) AddNote(cause error) {

@@ -12,6 +12,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
+	"smppbridge/configs/i18n"
 	"smppbridge/configs/textfile"
 )
 
@@ -29,7 +30,7 @@ func checkSize(data []byte) error {
 		n += bytes.Count(data, []byte{mark})
 	}
 	if len(data) > maxFile || n > maxMarks {
-		return textfile.Errorf("a drafts file may have 32 MiB and 1,000,000 of the characters %s; use several files, or run template draft with --no-samples or a higher --min-percent", marks)
+		return i18n.Errorf("a drafts file may have 32 MiB and 1,000,000 of the characters %s; use several files, or run template draft with --no-samples or a higher --min-percent", marks)
 	}
 	return nil
 }
@@ -75,12 +76,12 @@ var (
 func (doc *document) decode(text string) error {
 	if err := yaml.Unmarshal([]byte(text), &doc.node); err != nil {
 		if i := slices.IndexFunc(strings.Split(text, "\n"), textfile.IsFence); i >= 0 {
-			return textfile.Errorf("line %d: %w", i+1, textfile.ErrFence)
+			return i18n.Errorf("line %d: %w", i+1, textfile.ErrFence)
 		}
 		return err
 	}
 	if len(doc.node.Content) == 0 || doc.node.Content[0].Kind != yaml.MappingNode {
-		return textfile.Errorf(`line 1: this is not a drafts file; want the key "drafts"`)
+		return i18n.Errorf(`line 1: this is not a drafts file; want the key "drafts"`)
 	}
 	if err := checkNodes(&doc.node); err != nil {
 		return err
@@ -95,7 +96,7 @@ func (doc *document) decode(text string) error {
 		return errors.New(strings.Join(typed.Errors, "\n"))
 	}
 	if next := new(yaml.Node); err == nil && !errors.Is(dec.Decode(next), io.EOF) {
-		return textfile.Errorf("line %d: a second YAML document is not allowed", next.Line)
+		return i18n.Errorf("line %d: a second YAML document is not allowed", next.Line)
 	}
 	return err
 }
@@ -104,17 +105,17 @@ func (doc *document) decode(text string) error {
 // aliases and merge keys, because File.Save cannot update a file that uses them.
 func checkNodes(n *yaml.Node) error {
 	if n.Kind == yaml.MappingNode && len(n.Content) > 2*maxKeys {
-		return textfile.Errorf("line %d: more than %d keys", n.Line, maxKeys)
+		return i18n.Errorf("line %d: more than %d keys", n.Line, maxKeys)
 	}
 	if at := field(n, "filed_at"); at != nil && at.Decode(&new(Draft).FiledAt) != nil {
-		return textfile.Errorf("line %d: filed_at must be a time such as 2026-01-02T09:30:00Z", at.Line)
+		return i18n.Errorf("line %d: filed_at must be a time such as 2026-01-02T09:30:00Z", at.Line)
 	}
 	for _, child := range n.Content {
 		if child.Kind == yaml.AliasNode || keyIndex(child, "<<") >= 0 {
-			return textfile.Errorf("line %d: aliases (*name) and merge keys (<<) are not supported", child.Line)
+			return i18n.Errorf("line %d: aliases (*name) and merge keys (<<) are not supported", child.Line)
 		}
 		if n.Kind == yaml.SequenceNode && child.Tag == "!!null" {
-			return textfile.Errorf("line %d: the list entry is empty", child.Line)
+			return i18n.Errorf("line %d: the list entry is empty", child.Line)
 		}
 		if err := checkNodes(child); err != nil {
 			return err
@@ -186,7 +187,7 @@ func fault(n *yaml.Node, key, problem string) error {
 	if value := field(n, key); value != nil {
 		n = value
 	}
-	return textfile.Errorf("line %d: %s %s", n.Line, key, problem)
+	return i18n.Errorf("line %d: %s %s", n.Line, key, problem)
 }
 
 func (c *Content) highestID() (id int) {

@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"smppbridge/configs/i18n"
 	"smppbridge/configs/textfile"
 )
 
@@ -191,10 +192,10 @@ func (r *Reader) csvRows(delimiter rune) func() []string {
 				r.err = err
 			case endless() || lines > 1 && quotes%2 == 1:
 				line, _ := c.FieldPos(0)
-				r.Stop(OptionError{textfile.Errorf("line %d: a quoted cell does not end", line), textfile.Errorf("close its quote, or use --from text")})
+				r.Stop(OptionError{i18n.Errorf("line %d: a quoted cell does not end", line), i18n.Errorf("close its quote, or use --from text")})
 			case r.opts.RefuseCut && atEnd && quotes%2 == 1:
 				line, _ := c.FieldPos(0)
-				r.Stop(textfile.Errorf("line %d ends inside a quoted cell; the file seems cut off, so export it again", line))
+				r.Stop(i18n.Errorf("line %d ends inside a quoted cell; the file seems cut off, so export it again", line))
 			case filledCells(row) > 0:
 				return row
 			}

@@ -9,6 +9,7 @@ import (
 	"unicode/utf8"
 
 	"smppbridge/cmd/internal/spreadsheet"
+	"smppbridge/configs/i18n"
 	"smppbridge/configs/textfile"
 )
 
@@ -73,11 +74,11 @@ func findTable(rows [][]string, column string) (table, error) {
 	switch {
 	case byName:
 		if t.column = slices.IndexFunc(t.header, isName); t.column < 0 {
-			return t, OptionError{textfile.Errorf("there is no column %q", column), textfile.Errorf("give --column a name from the header or a number")}
+			return t, OptionError{i18n.Errorf("there is no column %q", column), i18n.Errorf("give --column a name from the header or a number")}
 		}
 	case column != "":
 		if t.column = number - 1; number < 1 || number > t.width {
-			return t, textfile.Errorf("there is no column %d; the columns are 1 to %d", number, t.width)
+			return t, i18n.Errorf("there is no column %d; the columns are 1 to %d", number, t.width)
 		}
 	default:
 		for i := range t.width {
@@ -86,7 +87,7 @@ func findTable(rows [][]string, column string) (table, error) {
 			}
 		}
 		if t.score == 0 && t.width > 1 {
-			return t, OptionError{textfile.Errorf("found no column with texts"), textfile.Errorf("choose one with --column")}
+			return t, OptionError{i18n.Errorf("found no column with texts"), i18n.Errorf("choose one with --column")}
 		}
 	}
 	t.score = t.scoreColumn(rows, t.column)

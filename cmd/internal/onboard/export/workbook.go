@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"smppbridge/cmd/internal/xlsx"
-	"smppbridge/configs/textfile"
+	"smppbridge/configs/i18n"
 )
 
 // maxWorkbook is the maximum size of an .xlsx file. The size is limited because the whole file
@@ -20,7 +20,7 @@ func (r *Reader) readWorkbook() error {
 	r.Summary.Format = "xlsx"
 	data, err := io.ReadAll(io.LimitReader(r.In, maxWorkbook+1))
 	if err != nil || len(data) > maxWorkbook {
-		return cmp.Or(err, textfile.Errorf("the workbook is larger than 256 MiB; save it as CSV"))
+		return cmp.Or(err, i18n.Errorf("the workbook is larger than 256 MiB; save it as CSV"))
 	}
 	book, err := xlsx.OpenWithin(data, r.opts.Workbook)
 	if err != nil {
@@ -42,7 +42,7 @@ func (r *Reader) readWorkbook() error {
 	sample := readSample(next)
 	t, err := findTable(sample, r.opts.Column)
 	if err != nil {
-		return textfile.Errorf("sheet %q: %w", r.Summary.Sheet, err)
+		return i18n.Errorf("sheet %q: %w", r.Summary.Sheet, err)
 	}
 	r.readTable(t, sample, next)
 	if r.opts.Whole && r.opts.Sheet == "" {

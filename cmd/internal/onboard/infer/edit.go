@@ -9,7 +9,7 @@ import (
 
 	"smppbridge/cmd/internal/onboard/check"
 	"smppbridge/cmd/internal/onboard/drafts"
-	"smppbridge/configs/textfile"
+	"smppbridge/configs/i18n"
 )
 
 // An Edit is a person's change of a draft. It names a place in the clients' wording of the unedited
@@ -112,7 +112,7 @@ func (e *Editor) Apply(edits []Edit) (*drafts.Draft, error) {
 	d.Former = append([]*drafts.Draft{e.draft}, d.Former...)
 	switch {
 	case d.Class == drafts.OTP && !d.Uses("code"):
-		return nil, textfile.Errorf("the one-time code must stay a variable of its own")
+		return nil, i18n.Errorf("the one-time code must stay a variable of its own")
 	case d.Class == drafts.OTP:
 		keepOnlyCode(&d)
 	case d.Class == drafts.Promotion && e.draft.ClientText != "":

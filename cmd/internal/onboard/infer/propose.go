@@ -7,7 +7,7 @@ import (
 
 	"smppbridge/bridge/template"
 	"smppbridge/cmd/internal/onboard/drafts"
-	"smppbridge/configs/textfile"
+	"smppbridge/configs/i18n"
 )
 
 // A proposal is a draft, or a wording that cannot be a template.
@@ -17,7 +17,7 @@ type proposal struct {
 	unusable error // the reason, or nil for a usable draft
 }
 
-var errCatchAll = textfile.Errorf("the variables hold most of the wording")
+var errCatchAll = i18n.Errorf("the variables hold most of the wording")
 
 // propose groups similar texts and returns the proposals for each group of at least needed
 // texts.
@@ -155,7 +155,7 @@ func (c cluster) judgeAsIs(l layout) proposal {
 	lostCode := l.codeSlot() < 0 && slices.Contains(c.pattern, oneTimeCode) // it was joined with its neighbour
 	switch {
 	case c.damaged:
-		p.unusable = textfile.Errorf("truncated, or a value is empty")
+		p.unusable = i18n.Errorf("truncated, or a value is empty")
 	case variable > 2*fixed, variable > 1.25*fixed && fixed < 10, open && fixed < 6, lostCode && slices.Contains(c.pattern, gap):
 		p.unusable = errCatchAll
 	default:
@@ -193,15 +193,15 @@ func (c cluster) whyUnusable(d *drafts.Draft, letters float32) error {
 		needed = 9
 	}
 	if letters < needed || 8*letters < c.entries[0].tokens.letters() {
-		return textfile.Errorf("too little fixed text")
+		return i18n.Errorf("too little fixed text")
 	}
 	m, err := newMatcher([]*drafts.Draft{d})
 	if err != nil || len(d.ForClients().UsedVariables()) != len(d.Variables) {
-		return textfile.Errorf("too many variables, or ${ in the texts")
+		return i18n.Errorf("too many variables, or ${ in the texts")
 	}
 	matches := func(text string) bool { return m.match(text+c.ending) != nil }
 	if !slices.ContainsFunc(c.entries, func(e *entry) bool { return slices.ContainsFunc(e.texts, matches) }) {
-		return textfile.Errorf("the values are too long or have refused characters")
+		return i18n.Errorf("the values are too long or have refused characters")
 	}
 	return nil
 }

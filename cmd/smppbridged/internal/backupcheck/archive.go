@@ -12,7 +12,7 @@ import (
 	"smppbridge/cmd/internal/nodefiles"
 	"smppbridge/cmd/internal/runas"
 	"smppbridge/configs"
-	"smppbridge/configs/textfile"
+	"smppbridge/configs/i18n"
 )
 
 // A tar file consists of blocks, and ends with two blocks of zeros.
@@ -41,7 +41,7 @@ func ReadArchive(file string) (Archive, error) {
 	}
 	entries, isWhole := unpack(raw)
 	if !isWhole || len(entries) == 0 {
-		return Archive{}, textfile.Errorf("the archive is truncated or damaged")
+		return Archive{}, i18n.Errorf("the archive is truncated or damaged")
 	}
 	// An archive begins with the configuration file, or with the package's folder.
 	config := entries[0]

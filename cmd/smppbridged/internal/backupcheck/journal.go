@@ -13,7 +13,7 @@ import (
 
 	"smppbridge/bridge/journal"
 	"smppbridge/cmd/internal/backupdir"
-	"smppbridge/configs/textfile"
+	"smppbridge/configs/i18n"
 )
 
 // A Day is a file of the journal's backup.
@@ -60,7 +60,7 @@ func (d Day) Verify(ctx context.Context, progress *Progress) error {
 		return err
 	}
 	if hex.EncodeToString(hash.Sum(nil)) != d.SHA256 {
-		return textfile.Errorf("its checksum differs; if a backup was running, repeat the test")
+		return i18n.Errorf("its checksum differs; if a backup was running, repeat the test")
 	}
 	return nil
 }

@@ -8,7 +8,7 @@ import (
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/onboard/drafts"
 	"smppbridge/cmd/internal/onboard/infer"
-	"smppbridge/configs/textfile"
+	"smppbridge/configs/i18n"
 )
 
 // storedEdits are the edits of all drafts, with the salt of the drafts' keys.
@@ -126,7 +126,7 @@ func (e *Editing) try(editor *infer.Editor, further []infer.Edit) (*drafts.Draft
 			return d, nil
 		}
 	}
-	return nil, textfile.Errorf("it would take none of its texts: a variable holds at most 35 characters, and no web address")
+	return nil, i18n.Errorf("it would take none of its texts: a variable holds at most 35 characters, and no web address")
 }
 
 // Free returns the edits that make a variable of the words, wherever they are fixed text. Its error
@@ -135,7 +135,7 @@ func (e *Editing) Free(words string) ([]infer.Edit, error) {
 	editor := e.editor()
 	edits := editor.Find(words, e.edits())
 	if edits == nil {
-		return nil, textfile.Errorf("its fixed text does not have these words: copy them from the draft, without a variable")
+		return nil, i18n.Errorf("its fixed text does not have these words: copy them from the draft, without a variable")
 	}
 	_, err := e.try(editor, edits)
 	return edits, err
@@ -145,7 +145,7 @@ func (e *Editing) Free(words string) ([]infer.Edit, error) {
 func (e *Editing) Fix(variable string) ([]infer.Edit, error) {
 	at := slices.Index(variablesOf(e.unedited.ForClients().Text), variable)
 	if at < 0 {
-		return nil, textfile.Errorf("it has no such variable")
+		return nil, i18n.Errorf("it has no such variable")
 	}
 	edits := []infer.Edit{{Part: 2*at + 1}}
 	_, err := e.try(e.editor(), edits)

@@ -4,7 +4,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"smppbridge/configs/textfile"
+	"smppbridge/configs/i18n"
 )
 
 // These are names of files and folders in the data directory.
@@ -16,12 +16,12 @@ const (
 )
 
 // ErrBadData is wrapped by errors about an unusable backup or data directory.
-var ErrBadData = textfile.Errorf("the data cannot be used")
+var ErrBadData = i18n.Errorf("the data cannot be used")
 
 // CheckInterruptedRecovery returns an error if dir holds an unfinished recovery from a backup.
 func CheckInterruptedRecovery(dir string) error {
 	if exists(filepath.Join(dir, RecoveringName)) && !exists(filepath.Join(dir, StateName)) {
-		return textfile.Errorf("%w: a recovery from a backup was interrupted in %s, repeat it: smppbridged recover --backup", ErrBadData, dir)
+		return i18n.Errorf("%w: a recovery from a backup was interrupted in %s, repeat it: smppbridged recover --backup", ErrBadData, dir)
 	}
 	return nil
 }

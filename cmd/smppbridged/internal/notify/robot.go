@@ -18,7 +18,7 @@ import (
 	"smppbridge/bridge/provider/httpcall"
 	"smppbridge/cmd/internal/nodefiles"
 	"smppbridge/cmd/internal/wording"
-	"smppbridge/configs/textfile"
+	"smppbridge/configs/i18n"
 )
 
 const answerWithin = 10 * time.Second
@@ -70,7 +70,7 @@ func post(ctx context.Context, o Options, text string) error {
 func postSignedAt(ctx context.Context, client *httpcall.Client, robot nodefiles.Robot, text string, now time.Time) error {
 	req, err := newRequest(ctx, robot, text, now)
 	if err != nil {
-		return textfile.Errorf("the robot's URL cannot be used")
+		return i18n.Errorf("the robot's URL cannot be used")
 	}
 	resp, failure := client.Do(ctx, req, time.Time{})
 	if failure != nil {
@@ -91,7 +91,7 @@ func postSignedAt(ctx context.Context, client *httpcall.Client, robot nodefiles.
 		}
 		return err
 	case err != nil || code == nil || resp.Status != http.StatusOK:
-		err := textfile.Errorf("the answer is not from %s: HTTP status %d", robot.Service, resp.Status)
+		err := i18n.Errorf("the answer is not from %s: HTTP status %d", robot.Service, resp.Status)
 		if resp.Status == http.StatusOK || resp.Status == http.StatusGatewayTimeout {
 			return uncertainError{err}
 		}
@@ -143,26 +143,26 @@ func noAnswer(service string, failure *httpcall.Failure) error {
 
 func refusal(service string, code int) error {
 	if cause := meaning(code); cause != nil {
-		return textfile.Errorf("%s refuses the post with the code %d: %w", service, code, cause)
+		return i18n.Errorf("%s refuses the post with the code %d: %w", service, code, cause)
 	}
-	return textfile.Errorf("%s refuses the post with the code %d", service, code)
+	return i18n.Errorf("%s refuses the post with the code %d", service, code)
 }
 
 // meaning explains the usual error codes, or returns nil. The three services use different numbers.
 func meaning(code int) error {
 	switch code {
 	case dingTalkSecurity:
-		return textfile.Errorf("check the robot's security settings: its secret, the keyword smppbridge, or this node's address; also check this node's clock")
+		return i18n.Errorf("check the robot's security settings: its secret, the keyword smppbridge, or this node's address; also check this node's clock")
 	case feishuSignature:
-		return textfile.Errorf("the secret or this node's clock is wrong")
+		return i18n.Errorf("the secret or this node's clock is wrong")
 	case 19022:
-		return textfile.Errorf("the robot does not allow this node's address")
+		return i18n.Errorf("the robot does not allow this node's address")
 	case 19024:
-		return textfile.Errorf("the robot's keywords must include smppbridge")
+		return i18n.Errorf("the robot's keywords must include smppbridge")
 	case 300001, 300005, 93000, 19001:
-		return textfile.Errorf("the URL is wrong, or the robot was removed")
+		return i18n.Errorf("the URL is wrong, or the robot was removed")
 	case 130101, 410100, 45009, 11232:
-		return textfile.Errorf("the robot gets too many posts")
+		return i18n.Errorf("the robot gets too many posts")
 	}
 	return nil
 }

@@ -10,7 +10,7 @@ import (
 
 	"smppbridge/cmd/internal/policytext"
 	"smppbridge/configs"
-	"smppbridge/configs/textfile"
+	"smppbridge/configs/i18n"
 	"smppbridge/store"
 )
 
@@ -20,8 +20,8 @@ import (
 
 // These errors end the refusal of a key.
 var (
-	errNewKey = textfile.Errorf("upgrade that node first, or remove the key")
-	errHeld   = textfile.Errorf("remove the key, or give up the way back: remove cluster.hold_version and restart that node")
+	errNewKey = i18n.Errorf("upgrade that node first, or remove the key")
+	errHeld   = i18n.Errorf("remove the key, or give up the way back: remove cluster.hold_version and restart that node")
 )
 
 // A policyKey is a key whose field has the tag "since". The zero value is no key.
@@ -82,9 +82,9 @@ func appendKeys(keys []policyKey, n *yaml.Node, t reflect.Type, prefix string) [
 func (k policyKey) check(member string, a checkAnswer) error {
 	switch {
 	case k.since > a.Version:
-		return textfile.Errorf("node %s may not know the key %s: %w", member, k.name, errNewKey)
+		return i18n.Errorf("node %s may not know the key %s: %w", member, k.name, errNewKey)
 	case k.since != 0 && a.Held:
-		return textfile.Errorf("node %s holds a cluster version that does not know the key %s: %w", member, k.name, errHeld)
+		return i18n.Errorf("node %s holds a cluster version that does not know the key %s: %w", member, k.name, errHeld)
 	}
 	return nil
 }

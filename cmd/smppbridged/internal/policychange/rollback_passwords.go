@@ -6,7 +6,7 @@ import (
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/policytext"
 	"smppbridge/configs"
-	"smppbridge/configs/textfile"
+	"smppbridge/configs/i18n"
 	"smppbridge/store"
 )
 
@@ -24,7 +24,7 @@ func (d *draft) keepPasswords(later []store.Policy) (warnings []error) {
 			continue
 		}
 		d.copyPasswords(last)
-		warnings = append(warnings, textfile.Errorf("account %s keeps its current password, because a command has changed it since that version", was.SystemID))
+		warnings = append(warnings, i18n.Errorf("account %s keeps its current password, because a command has changed it since that version", was.SystemID))
 	}
 	return warnings
 }

@@ -10,7 +10,7 @@ import (
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/policytext"
 	"smppbridge/cmd/internal/wording"
-	"smppbridge/configs/textfile"
+	"smppbridge/configs/i18n"
 	"smppbridge/store"
 )
 
@@ -94,7 +94,7 @@ func undoWarning(words *wording.Language, p store.Policy, keys []string) error {
 	slices.Sort(keys)
 	named := errors.New(strings.Join(keys[:min(len(keys), maxUndoneKeys)], ", "))
 	if more := len(keys) - maxUndoneKeys; more > 0 {
-		named = textfile.Errorf("%s and %d more keys", named, more)
+		named = i18n.Errorf("%s and %d more keys", named, more)
 	}
 	v, what := describe(p), ""
 	if isEdit(p) {
@@ -103,5 +103,5 @@ func undoWarning(words *wording.Language, p store.Policy, keys []string) error {
 		v.Reason, _, _ = strings.Cut(v.Reason, ": ") // for a version without a command
 		what = " (" + words.ChangeReason(v) + ")"
 	}
-	return textfile.Errorf("this undoes a change of version %d by %s%s: %s", p.Version, words.Author(v.By), what, named)
+	return i18n.Errorf("this undoes a change of version %d by %s%s: %s", p.Version, words.Author(v.By), what, named)
 }

@@ -8,7 +8,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"smppbridge/configs"
-	"smppbridge/configs/textfile"
+	"smppbridge/configs/i18n"
 )
 
 // Mix builds the policy for a trial. A trial tests a policy change on one ESME account. The
@@ -46,7 +46,7 @@ func Mix(current, next []byte, account string) ([]byte, error) {
 		return nil, err
 	}
 	if err := checkMixture(mixed, &want); err != nil {
-		return nil, textfile.Errorf("the new entry of account %s conflicts with the other accounts of the current policy: %w", account, err)
+		return nil, i18n.Errorf("the new entry of account %s conflicts with the other accounts of the current policy: %w", account, err)
 	}
 	return mixed, nil
 }
@@ -54,29 +54,29 @@ func Mix(current, next []byte, account string) ([]byte, error) {
 func checkChange(old, file *document, account string) error {
 	from, ok := file.index[account]
 	if !ok {
-		return textfile.Errorf("the document has no account %q", account)
+		return i18n.Errorf("the document has no account %q", account)
 	}
 	a, b := reflect.ValueOf(*old.policy), reflect.ValueOf(*file.policy)
 	for i := range a.NumField() {
 		key := a.Type().Field(i).Tag.Get("yaml")
 		if key != "accounts" && !reflect.DeepEqual(a.Field(i).Interface(), b.Field(i).Interface()) {
-			return textfile.Errorf("a trial can change only accounts, but the document changes %q; apply that change separately", key)
+			return i18n.Errorf("a trial can change only accounts, but the document changes %q; apply that change separately", key)
 		}
 	}
 	for i := range old.policy.Accounts {
 		id := old.policy.Accounts[i].SystemID
 		if _, ok := file.index[id]; !ok {
-			return textfile.Errorf("a trial cannot remove accounts, but the document lacks %s", id)
+			return i18n.Errorf("a trial cannot remove accounts, but the document lacks %s", id)
 		}
 	}
 	to, ok := old.index[account]
 	if !ok {
 		// A trial cannot use a new account. Undoing the trial would remove the account, and its
 		// waiting messages would fail.
-		return textfile.Errorf("account %s is new; a trial needs an existing account", account)
+		return i18n.Errorf("account %s is new; a trial needs an existing account", account)
 	}
 	if reflect.DeepEqual(old.policy.Accounts[to], file.policy.Accounts[from]) {
-		return textfile.Errorf("the document does not change account %s, so a trial would test nothing", account)
+		return i18n.Errorf("the document does not change account %s, so a trial would test nothing", account)
 	}
 	return nil
 }
@@ -85,7 +85,7 @@ func checkChange(old, file *document, account string) error {
 func checkMixture(doc []byte, want *configs.Policy) error {
 	got, err := configs.ParseStoredPolicy("policy during the trial", doc)
 	if err == nil && !reflect.DeepEqual(got, want) {
-		return textfile.Errorf("copying the entry changes other settings")
+		return i18n.Errorf("copying the entry changes other settings")
 	}
 	return err
 }
@@ -106,13 +106,13 @@ func parseDocument(name string, text []byte) (_ *document, err error) {
 		return nil, err
 	}
 	if len(d.policy.Accounts) == 0 {
-		return nil, textfile.Errorf("%s: a trial needs at least one account", name)
+		return nil, i18n.Errorf("%s: a trial needs at least one account", name)
 	}
 	for i := range d.policy.Accounts {
 		d.index[d.policy.Accounts[i].SystemID] = i
 	}
 	if err := yaml.Unmarshal(text, &d.root); err != nil {
-		return nil, textfile.Errorf("%s: %w", name, err)
+		return nil, i18n.Errorf("%s: %w", name, err)
 	}
 	d.end = len(d.lines)
 	for pair := range slices.Chunk(d.root.Content[0].Content, 2) {

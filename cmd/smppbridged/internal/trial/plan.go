@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"smppbridge/configs/textfile"
+	"smppbridge/configs/i18n"
 )
 
 const (
@@ -29,11 +29,11 @@ type Plan struct {
 func NewPlan(account, duration string, document []byte) (p Plan, err error) {
 	p = Plan{account, defaultDuration, document}
 	if account == "" {
-		return p, textfile.Errorf(`"for" needs "first"`)
+		return p, i18n.Errorf(`"for" needs "first"`)
 	}
 	if duration != "" {
 		if p.For, err = time.ParseDuration(duration); err != nil || p.For < time.Second || p.For > maxDuration {
-			return p, textfile.Errorf(`"for" must be a duration from 1s to %.0fh, such as 30m`, maxDuration.Hours())
+			return p, i18n.Errorf(`"for" must be a duration from 1s to %.0fh, such as 30m`, maxDuration.Hours())
 		}
 	}
 	return p, nil
@@ -48,7 +48,7 @@ func (p Plan) Encode() []byte {
 func decodePlan(b []byte) (p Plan, err error) {
 	b, p.Document, _ = bytes.Cut(b, []byte("\n"))
 	if err := json.Unmarshal(b, &p); err != nil {
-		return p, textfile.Errorf("read the trial: %w", err)
+		return p, i18n.Errorf("read the trial: %w", err)
 	}
 	return p, nil
 }

@@ -11,7 +11,7 @@ import (
 	"smppbridge/cmd/internal/refusals"
 	"smppbridge/cmd/internal/wording"
 	"smppbridge/configs"
-	"smppbridge/configs/textfile"
+	"smppbridge/configs/i18n"
 )
 
 // A trial tests a policy change on one account. It compares the account's failure rate during
@@ -20,7 +20,7 @@ const usualPeriod = 24 * time.Hour
 
 // ErrNoJournal means that the node keeps no message history (journal), so it cannot count the
 // results of a trial.
-var ErrNoJournal = textfile.Errorf("a trial needs the journal, but journal.enabled is false")
+var ErrNoJournal = i18n.Errorf("a trial needs the journal, but journal.enabled is false")
 
 // A baseline holds the account's results for the day before a trial. They are cached, because
 // counting a whole day is slow.

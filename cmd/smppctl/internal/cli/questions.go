@@ -14,6 +14,7 @@ import (
 
 	"smppbridge/cmd/internal/terminal"
 	"smppbridge/configs/credfile"
+	"smppbridge/configs/i18n"
 	"smppbridge/configs/textfile"
 )
 
@@ -30,7 +31,7 @@ func (p Prompter) ReadVisible(label string) (string, error) {
 		p.Cmd.PrintErr(label, ": ")
 	}
 	if !p.Lines.Scan() {
-		return "", textfile.Errorf("standard input has no line with the %s", label)
+		return "", i18n.Errorf("standard input has no line with the %s", label)
 	}
 	return strings.TrimPrefix(p.Lines.Text(), "\ufeff"), nil
 }
@@ -58,7 +59,7 @@ func (p Prompter) ReadHiddenBytes(label string) (string, error) {
 	fd := int(os.Stdin.Fd())
 	state, err := term.GetState(fd)
 	if err != nil {
-		return "", textfile.Errorf("read the %s: %w", label, err)
+		return "", i18n.Errorf("read the %s: %w", label, err)
 	}
 	stop := context.AfterFunc(p.Cmd.Context(), func() { _ = term.Restore(fd, state) })
 	defer stop()
@@ -121,19 +122,19 @@ func InputPassword(cmd *cobra.Command) (string, error) {
 func ReadPassword(r io.Reader) (string, error) {
 	b, err := io.ReadAll(io.LimitReader(r, maxPasswordInput+1))
 	if err != nil {
-		return "", textfile.Errorf("read password: %w", err)
+		return "", i18n.Errorf("read password: %w", err)
 	}
 	password, rest, _ := strings.Cut(credfile.Text(b), "\n")
 	password = strings.TrimSuffix(password, "\r")
 	switch {
 	case textfile.LacksBOM(string(b)):
-		return "", textfile.Errorf("read password: %w", textfile.ErrNoBOM)
+		return "", i18n.Errorf("read password: %w", textfile.ErrNoBOM)
 	case password == "" && strings.TrimSpace(rest) == "":
-		return "", textfile.Errorf("read password: the input is empty")
+		return "", i18n.Errorf("read password: the input is empty")
 	case len(b) > maxPasswordInput:
-		return "", textfile.Errorf("read password: more than %d bytes", maxPasswordInput)
+		return "", i18n.Errorf("read password: more than %d bytes", maxPasswordInput)
 	case strings.ContainsAny(password, "\x00\r") || strings.TrimSpace(rest) != "":
-		return "", textfile.Errorf("read password: it has more than one line, or a NUL")
+		return "", i18n.Errorf("read password: it has more than one line, or a NUL")
 	}
 	return password, nil
 }

@@ -7,15 +7,16 @@ import (
 
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/provider"
+	"smppbridge/configs/i18n"
 	"smppbridge/configs/textfile"
 )
 
 var (
-	errExponent = textfile.Errorf("the number is in scientific notation and has lost digits; format the column as text and export it again")
-	errLength   = textfile.Errorf("the number has too few or too many digits")
-	errNoNumber = textfile.Errorf("this is not a mobile number; write a number of another country with + and its country code")
-	errTrailing = textfile.Errorf("it is unclear whether the last digits belong to the number; remove the spaces, or put a comma after the number")
-	errUnclear  = textfile.Errorf("it is unclear which values are phone numbers; write them with + and their country code")
+	errExponent = i18n.Errorf("the number is in scientific notation and has lost digits; format the column as text and export it again")
+	errLength   = i18n.Errorf("the number has too few or too many digits")
+	errNoNumber = i18n.Errorf("this is not a mobile number; write a number of another country with + and its country code")
+	errTrailing = i18n.Errorf("it is unclear whether the last digits belong to the number; remove the spaces, or put a comma after the number")
+	errUnclear  = i18n.Errorf("it is unclear which values are phone numbers; write them with + and their country code")
 )
 
 var (

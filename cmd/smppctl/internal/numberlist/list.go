@@ -8,6 +8,7 @@ import (
 
 	"smppbridge/cmd/internal/spreadsheet"
 	"smppbridge/cmd/internal/xlsx"
+	"smppbridge/configs/i18n"
 	"smppbridge/configs/textfile"
 )
 
@@ -52,7 +53,7 @@ func Read(data []byte, opts Options) (*List, error) {
 	opts.CountryCode = cmp.Or(opts.CountryCode, "86")
 	switch {
 	case len(opts.Columns) > 0 && slices.Min(opts.Columns) < 1:
-		return nil, textfile.Errorf("--column: the first column is 1")
+		return nil, i18n.Errorf("--column: the first column is 1")
 	case xlsx.IsWorkbook(data):
 		return readWorkbook(data, opts)
 	}
@@ -145,7 +146,7 @@ func (t table) checkSkipped(list *List) error {
 		_, skipped := slices.BinarySearch(list.Skipped, r.line)
 		i := slices.IndexFunc(r.cells, func(c cell) bool { return c.certain && c.err == nil })
 		if skipped && i >= 0 && len(r.fields) != width {
-			return textfile.Errorf("line %d, column %d: the number is outside the phone column; move it, or choose with --column", r.line, i+1)
+			return i18n.Errorf("line %d, column %d: the number is outside the phone column; move it, or choose with --column", r.line, i+1)
 		}
 	}
 	return nil
@@ -167,7 +168,7 @@ func (t table) checkCountries(list *List, country string) error {
 	}
 	for _, n := range list.Numbers {
 		if n.Phone[0] != '+' && !strings.HasPrefix(strings.TrimPrefix(n.Phone, "00"), foreign[n.Line]) {
-			return textfile.Errorf("line %d, column %d: the country code has its own column; write it with + before the number", n.Line, column)
+			return i18n.Errorf("line %d, column %d: the country code has its own column; write it with + before the number", n.Line, column)
 		}
 	}
 	return nil
@@ -191,7 +192,7 @@ func (t table) collect(columns []int) (*List, error) {
 				c.err = errNoNumber
 			}
 			if c.err != nil {
-				return nil, textfile.Errorf("line %d, column %d: %w", r.line, column, c.err)
+				return nil, i18n.Errorf("line %d, column %d: %w", r.line, column, c.err)
 			}
 			for _, phone := range c.numbers {
 				list.Numbers = append(list.Numbers, Number{phone, r.line})
@@ -203,7 +204,7 @@ func (t table) collect(columns []int) (*List, error) {
 	}
 	if len(list.Numbers) == 0 && len(t) > 0 {
 		if last := t[len(t)-1]; !last.isText() || !slices.ContainsFunc(last.fields, phoneHeader.MatchString) {
-			return nil, textfile.Errorf("lines 1 to %d: found no phone number", last.line)
+			return nil, i18n.Errorf("lines 1 to %d: found no phone number", last.line)
 		}
 	}
 	return list, nil
@@ -245,7 +246,7 @@ func (t table) findColumns() ([]int, error) {
 		case len(columns) == 1, len(columns) > 1 && len(header) <= 1 && t.hasOnlyNumbers():
 			return columns, nil
 		case len(columns) > 1:
-			return nil, textfile.Errorf("line %d: columns %d and %d may both hold phone numbers; choose one or more with --column",
+			return nil, i18n.Errorf("line %d: columns %d and %d may both hold phone numbers; choose one or more with --column",
 				line, columns[0], columns[1])
 		}
 	}

@@ -13,7 +13,7 @@ import (
 	"smppbridge/cmd/internal/wording"
 	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/cmd/smppctl/internal/numberlist"
-	"smppbridge/configs/textfile"
+	"smppbridge/configs/i18n"
 )
 
 // ChunkSize limits how many phone numbers one request contains.
@@ -66,7 +66,7 @@ func (f *optOutFlags) readList(cmd *cobra.Command, name string, opts numberlist.
 	opts.CountryCode = a.CountryCode
 	list, err := numberlist.Read(data, opts)
 	if err != nil {
-		return nil, textfile.Errorf("%s: %w; nothing was imported", name, err)
+		return nil, i18n.Errorf("%s: %w; nothing was imported", name, err)
 	}
 	return list, nil
 }
@@ -117,7 +117,7 @@ func (f *optOutFlags) addList(cmd *cobra.Command, numbers []numberlist.Number) e
 		}
 		n, err := f.change(cmd.Context(), req)
 		if err != nil {
-			return textfile.Errorf("lines %d to %d, with %d numbers: %w; the earlier lines were imported, and it is safe to import the file again",
+			return i18n.Errorf("lines %d to %d, with %d numbers: %w; the earlier lines were imported, and it is safe to import the file again",
 				chunk[0].Line, chunk[len(chunk)-1].Line, len(chunk), err)
 		}
 		changed += n

@@ -17,11 +17,12 @@ import (
 	"smppbridge/cmd/internal/wording"
 	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/configs"
+	"smppbridge/configs/i18n"
 	"smppbridge/configs/textfile"
 )
 
 // ErrPolicyConflict is returned if the cluster's policy changed after the diff was shown.
-var ErrPolicyConflict = textfile.Errorf(`nothing was applied: your change is not based on the version in force; run "smppctl policy show" and repeat your edit`)
+var ErrPolicyConflict = i18n.Errorf(`nothing was applied: your change is not based on the version in force; run "smppctl policy show" and repeat your edit`)
 
 type applyFlags struct {
 	node        adminapi.Client
@@ -71,7 +72,7 @@ The checks and exit codes are those of "policy apply".`,
 				f.request.Version, f.request.Base = p.Version-1, &p.Version
 			}
 			if f.request.Version == 0 {
-				return textfile.Errorf("there is no version before version 1")
+				return i18n.Errorf("there is no version before version 1")
 			}
 			if out := cmd.OutOrStdout(); cli.IsTerminal(out) {
 				words := cli.TerminalLanguage(cmd)
@@ -97,7 +98,7 @@ func (f *applyFlags) run(cmd *cobra.Command, path string) error {
 	// An unset shell variable can make --first empty. Refuse an empty value, because the change
 	// would then apply to all accounts.
 	if cmd.Flags().Changed("first") && f.request.First == "" {
-		return textfile.Errorf("--first needs a system_id")
+		return i18n.Errorf("--first needs a system_id")
 	}
 	warnOfSkippedFiles(cmd, path)
 	doc, err := readPolicyText(path)
@@ -147,7 +148,7 @@ func (f *applyFlags) change(cmd *cobra.Command) (version uint64, err error) {
 		return 0, nil
 	}
 	if !f.yes && !cli.PromptForYes(cmd, question+words.Sprintf(cli.ConfirmHint)) {
-		return 0, textfile.Errorf(`nothing was applied: answer "yes", or use --yes`)
+		return 0, i18n.Errorf(`nothing was applied: answer "yes", or use --yes`)
 	}
 	req.DryRun, req.Base = false, &plan.Version
 	done, err := f.post(cmd, req)
@@ -208,7 +209,7 @@ func (f *applyFlags) post(cmd *cobra.Command, req adminapi.PolicyRequest) (admin
 			err = errors.Join(ErrPolicyConflict, printPolicyHistory(cmd.OutOrStdout(), cli.TerminalLanguage(cmd), h, min(*req.Base, h.Versions[0].Version-1)))
 		}
 	case err != nil && !req.DryRun:
-		err = textfile.Errorf(`%w; the policy may have been applied: see "smppctl policy history"`, err)
+		err = i18n.Errorf(`%w; the policy may have been applied: see "smppctl policy history"`, err)
 	}
 	return answer, err
 }
@@ -227,7 +228,7 @@ func printApplied(out io.Writer, words *wording.Language, done adminapi.PolicyCh
 		fmt.Fprintln(out, words.Sprintf("%s was not reached; it gets the policy when it is back", node))
 	}
 	if nodes := byState[adminapi.PolicyNotInForce]; nodes != nil {
-		return textfile.Errorf("version %d is stored, but not in force on %s: see the log there", done.Version, strings.Join(nodes, ", "))
+		return i18n.Errorf("version %d is stored, but not in force on %s: see the log there", done.Version, strings.Join(nodes, ", "))
 	}
 	return nil
 }

@@ -16,11 +16,11 @@ import (
 	"smppbridge/cmd/internal/wording"
 	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/configs"
-	"smppbridge/configs/textfile"
+	"smppbridge/configs/i18n"
 )
 
 // ErrCannotCompare makes "policy diff" exit with code 2.
-var ErrCannotCompare = textfile.Errorf("cannot compare")
+var ErrCannotCompare = i18n.Errorf("cannot compare")
 
 func newPolicyShow() *cobra.Command {
 	var node adminapi.Client
@@ -51,7 +51,7 @@ func newPolicyShow() *cobra.Command {
 // the current policy.
 func FetchPolicy(ctx context.Context, node adminapi.Client, args []string) (p adminapi.PolicyDocument, err error) {
 	if len(args) > 0 && !isPolicyVersion(args[0]) {
-		return p, textfile.Errorf(`%q is not a version: see "smppctl policy history"`, args[0])
+		return p, i18n.Errorf(`%q is not a version: see "smppctl policy history"`, args[0])
 	}
 	return adminapi.GetPolicy.Call(ctx, node, adminapi.Empty{}, url.Values{"version": args[:min(len(args), 1)]})
 }
@@ -92,7 +92,7 @@ func printPolicyHistory(out io.Writer, words *wording.Language, h adminapi.Polic
 func newPolicyDiff() *cobra.Command {
 	var node adminapi.Client
 	trouble := func(cmd *cobra.Command, err error) error {
-		return textfile.Errorf("%w: %w", ErrCannotCompare, err)
+		return i18n.Errorf("%w: %w", ErrCannotCompare, err)
 	}
 	cmd := &cobra.Command{
 		Use:   "diff [OLD] NEW",
@@ -122,7 +122,7 @@ The exit code is 0 if they are equal, 1 if they differ, and 2 after an error.`,
 func comparePolicies(ctx context.Context, node adminapi.Client, args []string) (string, error) {
 	last := len(args) - 1
 	if last != 0 && last != 1 {
-		return "", textfile.Errorf("give one or two files or versions")
+		return "", i18n.Errorf("give one or two files or versions")
 	}
 	old, oldErr := comparedDocument(ctx, node, args[:last])
 	next, nextErr := comparedDocument(ctx, node, args[last:])

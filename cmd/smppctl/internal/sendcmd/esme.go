@@ -23,7 +23,7 @@ import (
 
 	"smppbridge/bridge/session"
 	"smppbridge/cmd/smppctl/internal/cli"
-	"smppbridge/configs/textfile"
+	"smppbridge/configs/i18n"
 	"smppbridge/smpp"
 )
 
@@ -50,7 +50,7 @@ const responseTimeout = time.Minute
 func bindESME(ctx context.Context, addr, systemID, password string) (*esme, error) {
 	conn, err := new(net.Dialer).DialContext(ctx, "tcp", addr)
 	if err != nil {
-		return nil, textfile.Errorf("bind to %s: %w; %v", addr, err, bindAdvice(err, systemID))
+		return nil, i18n.Errorf("bind to %s: %w; %v", addr, err, bindAdvice(err, systemID))
 	}
 	e := &esme{conn: conn, in: bufio.NewReader(conn)}
 	e.stop = context.AfterFunc(ctx, e.interrupt)
@@ -65,9 +65,9 @@ func bindESME(ctx context.Context, addr, systemID, password string) (*esme, erro
 	e.stop()
 	conn.Close()
 	if ctx.Err() != nil {
-		return nil, textfile.Errorf("bind to %s: %w", addr, ctx.Err())
+		return nil, i18n.Errorf("bind to %s: %w", addr, ctx.Err())
 	}
-	return nil, textfile.Errorf("bind to %s: %w; %v", addr, err, bindAdvice(err, systemID))
+	return nil, i18n.Errorf("bind to %s: %w; %v", addr, err, bindAdvice(err, systemID))
 }
 
 func setFields(p pdu.Body, values map[pdufield.Name]any) {
@@ -80,11 +80,11 @@ func setFields(p pdu.Body, values map[pdufield.Name]any) {
 func bindAdvice(err error, systemID string) error {
 	switch status, refused := errors.AsType[pdu.Status](err); {
 	case !refused:
-		return textfile.Errorf("check that the node is running and that --addr is its SMPP listener")
+		return i18n.Errorf("check that the node is running and that --addr is its SMPP listener")
 	case smpp.Status(status) == smpp.StatusInvSysID:
-		return textfile.Errorf("check --account; smppctl accounts lists the accounts")
+		return i18n.Errorf("check --account; smppctl accounts lists the accounts")
 	}
-	return textfile.Errorf("for the reason, run smppctl accounts %s", systemID)
+	return i18n.Errorf("for the reason, run smppctl accounts %s", systemID)
 }
 
 // interrupt ends a waiting read. The error is ignored, because a closed connection has no such read.
@@ -142,7 +142,7 @@ func (e *esme) next() (pdu.Body, error) {
 	case pdu.UnbindID:
 		resp := pdu.NewUnbindResp()
 		resp.Header().Seq = h.Seq
-		err = errors.Join(textfile.Errorf("the node has unbound"), e.write(resp))
+		err = errors.Join(i18n.Errorf("the node has unbound"), e.write(resp))
 	case pdu.DeliverSMID:
 		resp := pdu.NewDeliverSMRespSeq(h.Seq)
 		if r := parseReceipt(p); r.id != "" && slices.Contains(e.own, r.id) {
@@ -166,13 +166,13 @@ func newMessage(f sendFlags) (*gosmpp.ShortMessage, error) {
 	var text pdutext.Codec
 	switch {
 	case f.text == "":
-		return nil, textfile.Errorf("the text is empty")
+		return nil, i18n.Errorf("the text is empty")
 	case f.ucs2 == "always" || f.ucs2 == "auto" && !gsm:
 		text = pdutext.UCS2(f.text)
 	case f.ucs2 != "auto" && f.ucs2 != "never":
-		return nil, textfile.Errorf("--ucs2 %s: want auto, always or never", f.ucs2)
+		return nil, i18n.Errorf("--ucs2 %s: want auto, always or never", f.ucs2)
 	case !gsm:
-		return nil, textfile.Errorf("the text has characters that GSM 7-bit does not have; use --ucs2 auto")
+		return nil, i18n.Errorf("the text has characters that GSM 7-bit does not have; use --ucs2 auto")
 	default:
 		text = pdutext.GSM7(f.text)
 	}
@@ -227,7 +227,7 @@ func (e *esme) submit(out io.Writer, m *gosmpp.ShortMessage) error {
 		}
 		id := resp.Fields()[pdufield.MessageID]
 		if id == nil {
-			return textfile.Errorf("submit: the response has no message_id")
+			return i18n.Errorf("submit: the response has no message_id")
 		}
 		e.own = append(e.own, id.String())
 		if err := printID(out, id.String(), label); err != nil {
@@ -247,9 +247,9 @@ func printID(out io.Writer, id, part string) error {
 func refusalError(out io.Writer, err error) error {
 	if status := pdu.Status(0); errors.As(err, &status) {
 		fmt.Fprintf(out, "submit_sm_resp  status=0x%08X (%v)\n", uint32(status), status)
-		return textfile.Errorf("submit: status 0x%08X: %w", uint32(status), err)
+		return i18n.Errorf("submit: status 0x%08X: %w", uint32(status), err)
 	}
-	return textfile.Errorf("submit: %w", err)
+	return i18n.Errorf("submit: %w", err)
 }
 
 // A receipt holds the status fields of a deliver_sm. It omits the text of the original message.

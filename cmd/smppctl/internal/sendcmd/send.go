@@ -13,7 +13,7 @@ import (
 
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/smppctl/internal/cli"
-	"smppbridge/configs/textfile"
+	"smppbridge/configs/i18n"
 )
 
 type sendFlags struct {
@@ -82,7 +82,7 @@ func runSend(cmd *cobra.Command, f sendFlags) error {
 	}
 	ctx, cancel := cmd.Context(), context.CancelFunc(func() {})
 	if f.wait > 0 {
-		ctx, cancel = context.WithTimeoutCause(ctx, f.wait, textfile.Errorf("timed out after %v (--wait)", f.wait))
+		ctx, cancel = context.WithTimeoutCause(ctx, f.wait, i18n.Errorf("timed out after %v (--wait)", f.wait))
 	}
 	defer cancel()
 	out := cmd.OutOrStdout()
@@ -95,7 +95,7 @@ func runSend(cmd *cobra.Command, f sendFlags) error {
 	fmt.Fprintln(out, words.Sprintf("bound to %s as %s", f.addr, f.systemID))
 	err = e.submit(out, message)
 	if err != nil && ctx.Err() != nil {
-		return textfile.Errorf("wait for submit_sm_resp: %w; the message may have been accepted, so check with smppctl find", context.Cause(ctx))
+		return i18n.Errorf("wait for submit_sm_resp: %w; the message may have been accepted, so check with smppctl find", context.Cause(ctx))
 	}
 	if err == nil && f.wait != 0 {
 		err = e.await(ctx, out)
@@ -113,17 +113,17 @@ func (f sendFlags) password() (string, error) {
 		if p, ok := os.LookupEnv(PasswordEnv); ok {
 			return p, nil
 		}
-		return "", textfile.Errorf("no password: set %s or --password-file", PasswordEnv)
+		return "", i18n.Errorf("no password: set %s or --password-file", PasswordEnv)
 	}
 	file, err := os.Open(f.passwordFile)
 	if err != nil {
-		return "", textfile.Errorf("read password: %w", err)
+		return "", i18n.Errorf("read password: %w", err)
 	}
 	defer file.Close()
 	return cli.ReadPassword(file)
 }
 
-var errNotDelivered = textfile.Errorf("not delivered")
+var errNotDelivered = i18n.Errorf("not delivered")
 
 // await waits for a final receipt for each message_id. It returns errNotDelivered if any of
 // these receipts has a stat other than DELIVRD.
@@ -154,20 +154,20 @@ func (e *esme) await(ctx context.Context, out io.Writer) error {
 		}
 	}
 	if len(bad) > 0 {
-		return textfile.Errorf("%w: %s; smppctl where %s shows the reason", errNotDelivered, strings.Join(bad, ", "), failedID)
+		return i18n.Errorf("%w: %s; smppctl where %s shows the reason", errNotDelivered, strings.Join(bad, ", "), failedID)
 	}
 	return nil
 }
 
 // missingReceipts explains why the wait for receipts has ended.
 func (e *esme) missingReceipts(ctx context.Context, missing int, readErr error) error {
-	what, where := textfile.Errorf("no receipt for %d of %d message_ids", missing, len(e.own)), suggestWhere(e.own[0])
+	what, where := i18n.Errorf("no receipt for %d of %d message_ids", missing, len(e.own)), suggestWhere(e.own[0])
 	if ctx.Err() != nil {
-		return textfile.Errorf("%v: %w; %v", what, context.Cause(ctx), where)
+		return i18n.Errorf("%v: %w; %v", what, context.Cause(ctx), where)
 	}
-	return textfile.Errorf("connection lost: %v: %w; %v", what, readErr, where)
+	return i18n.Errorf("connection lost: %v: %w; %v", what, readErr, where)
 }
 
 func suggestWhere(messageID string) error {
-	return textfile.Errorf("the message was accepted, and smppctl where %s shows its state", messageID)
+	return i18n.Errorf("the message was accepted, and smppctl where %s shows its state", messageID)
 }

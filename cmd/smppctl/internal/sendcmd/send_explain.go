@@ -11,7 +11,7 @@ import (
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/cmd/smppctl/internal/templatecmd"
-	"smppbridge/configs/textfile"
+	"smppbridge/configs/i18n"
 	"smppbridge/smpp"
 	"smppbridge/store/errcode"
 )
@@ -46,7 +46,7 @@ func explainRefusal(cmd *cobra.Command, f sendFlags) bool {
 	switch {
 	case err != nil:
 	case e.Match != nil:
-		err = textfile.Errorf("the node at %s finds template %s for this text", f.node.Address(), e.Match.Template)
+		err = i18n.Errorf("the node at %s finds template %s for this text", f.node.Address(), e.Match.Template)
 	default:
 		err = templatecmd.PrintExplanation(cmd.OutOrStdout(), words, &e)
 	}
@@ -59,7 +59,7 @@ func explainRefusal(cmd *cobra.Command, f sendFlags) bool {
 // suggestFindRefused adds a hint about "smppctl find --refused" to the error of a refused submit.
 func suggestFindRefused(err error, systemID string) error {
 	if _, refused := errors.AsType[pdu.Status](err); refused {
-		return textfile.Errorf("%w; for the reason, run smppctl find --refused --account %s", err, systemID)
+		return i18n.Errorf("%w; for the reason, run smppctl find --refused --account %s", err, systemID)
 	}
 	return err
 }

@@ -17,6 +17,7 @@ import (
 	"smppbridge/cmd/internal/unit"
 	"smppbridge/configs"
 	"smppbridge/configs/credfile"
+	"smppbridge/configs/i18n"
 	"smppbridge/configs/textfile"
 	"smppbridge/store"
 	"smppbridge/store/filelock"
@@ -202,7 +203,7 @@ func (c *Change) Check() error {
 }
 
 // ErrChanged means that another program has changed a file since the Change read it, or is changing one.
-var ErrChanged = textfile.Errorf("another program is changing the node's files; run this command again")
+var ErrChanged = i18n.Errorf("another program is changing the node's files; run this command again")
 
 // Lock keeps other changes out of the folder until the caller calls unlock. It fails if a file has
 // changed while the operator was asked.

@@ -17,6 +17,7 @@ import (
 	"smppbridge/cmd/internal/policytext"
 	"smppbridge/configs"
 	"smppbridge/configs/certs"
+	"smppbridge/configs/i18n"
 	"smppbridge/configs/textfile"
 )
 
@@ -130,7 +131,7 @@ func cleanNames(typed []string) (names []string, err error) {
 			name = address
 		}
 		if !isHost(name) {
-			return nil, textfile.Errorf("--name must be a host name or an IP address, such as sms.example.com, without a port")
+			return nil, i18n.Errorf("--name must be a host name or an IP address, such as sms.example.com, without a port")
 		}
 		names = append(names, name)
 	}
@@ -167,7 +168,7 @@ func (l listener) address(typed string) (string, error) {
 	}
 	number, err := strconv.ParseUint(cmp.Or(port, oldPort), 10, 16)
 	if err != nil || number == 0 || host != "" && !isHost(host) {
-		return "", textfile.Errorf("ADDRESS must be a port, a host or both, such as 0.0.0.0:%s", l.usualPort)
+		return "", i18n.Errorf("ADDRESS must be a port, a host or both, such as 0.0.0.0:%s", l.usualPort)
 	}
 	return net.JoinHostPort(cmp.Or(host, oldHost), strconv.FormatUint(number, 10)), nil
 }
@@ -176,11 +177,11 @@ func (l listener) address(typed string) (string, error) {
 func (l listener) checkFlags(r PortRequest, usesTLS bool) error {
 	switch {
 	case r.Insecure && l.tls.Used():
-		return textfile.Errorf("--insecure contradicts %s, which this command never changes; for plain HTTP, delete that setting from the configuration first", l.section+".tls")
+		return i18n.Errorf("--insecure contradicts %s, which this command never changes; for plain HTTP, delete that setting from the configuration first", l.section+".tls")
 	case r.Insecure && l.proxied && !l.insecure:
-		return textfile.Errorf("--insecure contradicts %s, which this command never changes", l.section+".proxy")
+		return i18n.Errorf("--insecure contradicts %s, which this command never changes", l.section+".proxy")
 	case len(r.Names) > 0 && !usesTLS && r.Port != PortConsole:
-		return textfile.Errorf("--name is for a certificate, but this port stays without TLS")
+		return i18n.Errorf("--name is for a certificate, but this port stays without TLS")
 	}
 	return nil
 }
@@ -211,7 +212,7 @@ func (c *Change) provideCertificate(files configs.HTTPTLS, r PortRequest, listen
 	_, keyErr := os.Stat(keyPath)
 	lacksCert, lacksKey := errors.Is(certErr, fs.ErrNotExist), errors.Is(keyErr, fs.ErrNotExist)
 	if lacksCert != lacksKey {
-		return false, textfile.Errorf("only one of %s and %s exists; add the other, or remove it to get a self-signed certificate", certPath, keyPath)
+		return false, i18n.Errorf("only one of %s and %s exists; add the other, or remove it to get a self-signed certificate", certPath, keyPath)
 	}
 	if !lacksCert {
 		return false, nil
@@ -250,9 +251,9 @@ func (p *OpenedPort) checkCertificate() error {
 		switch {
 		case cert.VerifyHostname(name) == nil:
 		case nodefiles.IsSelfSigned(cert):
-			return textfile.Errorf("the certificate %s lacks the name %s; to get a new self-signed one, remove it and %s", p.CertFile, name, p.KeyFile)
+			return i18n.Errorf("the certificate %s lacks the name %s; to get a new self-signed one, remove it and %s", p.CertFile, name, p.KeyFile)
 		default:
-			return textfile.Errorf("the certificate %s lacks the name %s; ask its issuer for one with that name", p.CertFile, name)
+			return i18n.Errorf("the certificate %s lacks the name %s; ask its issuer for one with that name", p.CertFile, name)
 		}
 	}
 	p.ForeignAddresses = nodefiles.ForeignAddresses(cert)

@@ -15,7 +15,7 @@ import (
 	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/cmd/smppctl/internal/onboard/source"
 	"smppbridge/cmd/smppctl/internal/policycmd"
-	"smppbridge/configs/textfile"
+	"smppbridge/configs/i18n"
 )
 
 type coverageFlags struct {
@@ -55,7 +55,7 @@ The command exits with 1 if fewer than --least percent of the messages match.`,
 	return cmd
 }
 
-var errCoverage = textfile.Errorf("fewer texts match than --least requires")
+var errCoverage = i18n.Errorf("fewer texts match than --least requires")
 
 func runCoverage(cmd *cobra.Command, f coverageFlags, path string) error {
 	x, err := f.loadExplainer(cmd.Context())
@@ -121,13 +121,13 @@ func (c *coverage) read(cmd *cobra.Command, path string, opts source.Options) er
 		cmd.PrintErrln(c.words.Sprintf("smppctl: warning: lines that are not UTF-8 or GB18030: %d (%s)", len(damaged), cli.FirstPositions(damaged)))
 	}
 	if c.total == 0 && len(summary.Skipped) > 0 {
-		return textfile.Errorf("%s: found no readable text", path)
+		return i18n.Errorf("%s: found no readable text", path)
 	}
 	return nil
 }
 
 // errFits stands in for the difference if a text is refused although it matches its template.
-var errFits = textfile.Errorf("the wording and the values fit")
+var errFits = i18n.Errorf("the wording and the values fit")
 
 func (c *coverage) count(text string) {
 	c.total++

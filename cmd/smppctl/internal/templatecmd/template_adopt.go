@@ -17,8 +17,8 @@ import (
 	"smppbridge/cmd/smppctl/internal/onboard/source"
 	"smppbridge/cmd/smppctl/internal/policycmd"
 	"smppbridge/configs"
+	"smppbridge/configs/i18n"
 	"smppbridge/configs/shell"
-	"smppbridge/configs/textfile"
 )
 
 // adoptAttempts limits how often "template adopt" begins again because another change came first.
@@ -86,7 +86,7 @@ func (f adoptFlags) changeInForce(cmd *cobra.Command, content *drafts.Content) e
 	for attempt := 1; ; attempt++ {
 		current, err := policycmd.FetchPolicy(cmd.Context(), f.Node, nil)
 		if err != nil {
-			return textfile.Errorf("%w; to change a policy file instead, pass --policy", err)
+			return i18n.Errorf("%w; to change a policy file instead, pass --policy", err)
 		}
 		change, err := adopt.PrepareDocument(current.Document, content, f.Options)
 		if err == nil && attempt == 1 { // --texts can be a pipe.

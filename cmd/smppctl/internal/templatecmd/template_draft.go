@@ -22,7 +22,7 @@ import (
 	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/cmd/smppctl/internal/onboard/source"
 	"smppbridge/configs"
-	"smppbridge/configs/textfile"
+	"smppbridge/configs/i18n"
 )
 
 // fromNode is a special value of --from. With this value, the command asks a running node for
@@ -83,7 +83,7 @@ func (f *draftFlags) run(cmd *cobra.Command, paths []string) error {
 		return err
 	}
 	if corpus.Len() == 0 {
-		return textfile.Errorf("the input contains no texts")
+		return i18n.Errorf("the input contains no texts")
 	}
 	f.infer.Existing, f.infer.HoldOut = file.Drafts, true
 	site := newDraftSite(cmd.Context(), f.node)
@@ -172,15 +172,15 @@ func (s draftSite) signatures() []string {
 func (f *draftFlags) validate(paths []string) error {
 	switch node := f.source.Format == fromNode; {
 	case node == (len(paths) > 0):
-		return textfile.Errorf("name either files with texts or --from node")
+		return i18n.Errorf("name either files with texts or --from node")
 	case !node && f.account != "":
-		return textfile.Errorf("--account needs --from node")
+		return i18n.Errorf("--account needs --from node")
 	case !(0 <= f.infer.MinPercent && f.infer.MinPercent <= 100):
-		return textfile.Errorf("--min-percent must be between 0 and 100")
+		return i18n.Errorf("--min-percent must be between 0 and 100")
 	}
 	for _, path := range append([]string{f.output}, paths...) {
 		if f.rest != "" && namesSameFile(f.rest, path) {
-			return textfile.Errorf("--rest would overwrite %s", path)
+			return i18n.Errorf("--rest would overwrite %s", path)
 		}
 	}
 	return nil

@@ -18,8 +18,8 @@ import (
 	"smppbridge/cmd/internal/onboard/drafts"
 	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/cmd/smppctl/internal/onboard/filing"
+	"smppbridge/configs/i18n"
 	"smppbridge/configs/shell"
-	"smppbridge/configs/textfile"
 )
 
 type filingFlags struct {
@@ -68,7 +68,7 @@ To rehearse, start "aliyunsim --approve" and pass --endpoint 127.0.0.1:18080 --p
 	cmd.SetFlagErrorFunc(func(_ *cobra.Command, err error) error {
 		var unknown *pflag.NotExistError
 		if errors.As(err, &unknown) && unknown.GetSpecifiedName() == "yes" {
-			return textfile.Errorf("unknown flag: --%s; this command always asks, so a script must answer: echo yes | smppctl template file DRAFTS", unknown.GetSpecifiedName())
+			return i18n.Errorf("unknown flag: --%s; this command always asks, so a script must answer: echo yes | smppctl template file DRAFTS", unknown.GetSpecifiedName())
 		}
 		return err
 	})
@@ -133,7 +133,7 @@ func (f *filingFlags) run(cmd *cobra.Command, args []string) (err error) {
 	var file *drafts.File
 	switch {
 	case f.sign.Name == "" && (f.sign != aliyun.SignApplication{} || cmd.Flags().Changed("sign")):
-		return textfile.Errorf("the flags for a signature need --sign NAME")
+		return i18n.Errorf("the flags for a signature need --sign NAME")
 	case len(args) == 1:
 		if file, err = drafts.Open(args[0]); err != nil {
 			return err
@@ -141,7 +141,7 @@ func (f *filingFlags) run(cmd *cobra.Command, args []string) (err error) {
 		defer file.Close()
 		f.Drafts = shell.Quote(args[0])
 	case f.sign.Name == "":
-		return textfile.Errorf("name a drafts file, or pass --sign")
+		return i18n.Errorf("name a drafts file, or pass --sign")
 	}
 	if f.endRehearsal {
 		return filing.EndRehearsal(file)

@@ -11,8 +11,8 @@ import (
 	"smppbridge/cmd/internal/onboard/drafts"
 	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/cmd/smppctl/internal/onboard/filing"
+	"smppbridge/configs/i18n"
 	"smppbridge/configs/shell"
-	"smppbridge/configs/textfile"
 )
 
 type followAuditFlags struct {
@@ -61,7 +61,7 @@ func (f *followAuditFlags) run(cmd *cobra.Command, args []string) error {
 func (f *followAuditFlags) followNode(cmd *cobra.Command, file *drafts.File) error {
 	catalogs, err := fetchCatalog(cmd, f.node)
 	if err != nil {
-		return textfile.Errorf("%w; without a node, pass --key-file", err)
+		return i18n.Errorf("%w; without a node, pass --key-file", err)
 	}
 	catalogs.Accounts = slices.DeleteFunc(catalogs.Accounts, isOtherProvider)
 	var names []string
@@ -73,5 +73,5 @@ func (f *followAuditFlags) followNode(cmd *cobra.Command, file *drafts.File) err
 		}
 		names = append(names, c.Account)
 	}
-	return textfile.Errorf("the node has lists of the accounts %q: choose one with --cloud-account, or pass --key-file", names)
+	return i18n.Errorf("the node has lists of the accounts %q: choose one with --cloud-account, or pass --key-file", names)
 }

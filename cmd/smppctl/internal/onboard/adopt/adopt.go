@@ -11,7 +11,7 @@ import (
 	"smppbridge/cmd/internal/onboard/drafts"
 	"smppbridge/cmd/internal/policytext"
 	"smppbridge/configs"
-	"smppbridge/configs/textfile"
+	"smppbridge/configs/i18n"
 )
 
 // Options lists the accounts and routes that may use the new templates and SMS signatures
@@ -61,7 +61,7 @@ func (c *Change) Document() string { return c.files[0].next }
 
 func (c *Change) add(content *drafts.Content, o Options) (*Change, error) {
 	if content.Calls.Simulator && !o.Rehearsal {
-		return nil, textfile.Errorf("the drafts have template codes from the simulator, which do not work at Alibaba Cloud; to adopt them into a test policy, pass --rehearsal")
+		return nil, i18n.Errorf("the drafts have template codes from the simulator, which do not work at Alibaba Cloud; to adopt them into a test policy, pass --rehearsal")
 	}
 	entries := c.selectTemplates(content)
 	c.Added = len(entries)
@@ -77,13 +77,13 @@ func (c *Change) add(content *drafts.Content, o Options) (*Change, error) {
 		return nil, err
 	}
 	if err := c.validate(); err != nil {
-		return nil, textfile.Errorf("nothing was written, because the new policy would be invalid: %w", err)
+		return nil, i18n.Errorf("nothing was written, because the new policy would be invalid: %w", err)
 	}
 	return c, nil
 }
 
 func (c *Change) note(format string, args ...any) {
-	c.Notes = append(c.Notes, textfile.Errorf(format, args...))
+	c.Notes = append(c.Notes, i18n.Errorf(format, args...))
 }
 
 // selectTemplates returns the policy entries for the approved drafts that the policy lacks.
@@ -140,10 +140,10 @@ func (c *Change) noteUnapproved(content *drafts.Content, path string) {
 			c.note(`Drafts left out because they are %v: %d. Run "smppctl template %s".`, reason, count, command)
 		}
 	}
-	note(unagreed, textfile.Errorf("not agreed"), "review "+path)
-	note(rejected, textfile.Errorf("rejected or cancelled"), "review "+path+" --rejected")
-	note(unfiled, textfile.Errorf("not filed"), "file "+path+" "+drafts.FilingFlags)
-	note(inAudit, textfile.Errorf("waiting for the audit result"), "follow "+path)
+	note(unagreed, i18n.Errorf("not agreed"), "review "+path)
+	note(rejected, i18n.Errorf("rejected or cancelled"), "review "+path+" --rejected")
+	note(unfiled, i18n.Errorf("not filed"), "file "+path+" "+drafts.FilingFlags)
+	note(inAudit, i18n.Errorf("waiting for the audit result"), "follow "+path)
 }
 
 func templateEntry(d *drafts.Draft) string {
@@ -236,7 +236,7 @@ func (c *Change) extendRoutes(names []string) error {
 func (c *Change) extend(kind string, owners []owner, names []string) (err error) {
 	for _, name := range names {
 		if !slices.ContainsFunc(owners, func(o owner) bool { return o.name == name }) {
-			return textfile.Errorf("the policy has no %s %q", kind, name)
+			return i18n.Errorf("the policy has no %s %q", kind, name)
 		}
 	}
 	for _, o := range owners {

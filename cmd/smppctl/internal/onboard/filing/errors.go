@@ -7,7 +7,7 @@ import (
 	"smppbridge/bridge/provider"
 	"smppbridge/bridge/provider/aliyun"
 	"smppbridge/cmd/internal/accounterror"
-	"smppbridge/configs/textfile"
+	"smppbridge/configs/i18n"
 )
 
 const codeQuota = "isv.TEMPLATE_COUNT_OVER_LIMIT"
@@ -31,25 +31,25 @@ func concernsEntry(err error) bool {
 // explain extends an error with the API's message and with advice for the user.
 func explain(err error) error {
 	if e, ok := errors.AsType[*aliyun.FilingError](err); ok && e.Message != "" && e.Message != e.Code {
-		err = textfile.Errorf("%w %q", err, e.Message)
+		err = i18n.Errorf("%w %q", err, e.Message)
 	}
 	code := aliyun.ErrorCode(err)
 	if errors.Is(err, provider.ErrCatalogDenied) && !strings.HasPrefix(code, "InvalidAccessKeyId") {
-		return textfile.Errorf("%s: the AccessKey needs these RAM actions: dysms:CreateSmsTemplate, dysms:UpdateSmsTemplate, "+
+		return i18n.Errorf("%s: the AccessKey needs these RAM actions: dysms:CreateSmsTemplate, dysms:UpdateSmsTemplate, "+
 			"dysms:GetSmsTemplate, dysms:CreateSmsSign, dysms:UpdateSmsSign, dysms:GetSmsSign, dysms:QuerySmsTemplateList, "+
 			"dysms:QuerySmsSignList, dysms:QuerySmsQualificationRecord", code)
 	}
 	switch code {
 	case "isv.SIGN_COUNT_OVER_LIMIT":
-		return textfile.Errorf("%w; today's quota is used up, so try again after midnight (UTC+8)", err)
+		return i18n.Errorf("%w; today's quota is used up, so try again after midnight (UTC+8)", err)
 	case "isv.TEMPLATE_OVER_LIMIT", "isv.SIGN_OVER_LIMIT":
-		return textfile.Errorf("%w; shorten the text or the description", err)
+		return i18n.Errorf("%w; shorten the text or the description", err)
 	case "isv.SIGN_NAME_ILLEGAL", "isv.SMS_SIGN_ILLEGAL", "SIGNATURE_BLACKLIST":
-		return textfile.Errorf("%w; the signature must be the company's name or trademark", err)
+		return i18n.Errorf("%w; the signature must be the company's name or trademark", err)
 	case "isv.ERROR_TEMPLATE_NOT_MODIFY":
-		return textfile.Errorf("%w; only a rejected template can be changed, so add a new draft", err)
+		return i18n.Errorf("%w; only a rejected template can be changed, so add a new draft", err)
 	case "template_parameter_count_illegal":
-		return textfile.Errorf("%w; a one-time code must have exactly one variable", err)
+		return i18n.Errorf("%w; a one-time code must have exactly one variable", err)
 	}
 	return err
 }

@@ -25,7 +25,7 @@ import (
 	"smppbridge/bridge/provider/aliyun"
 	"smppbridge/cmd/internal/onboard/drafts"
 	"smppbridge/cmd/internal/wording"
-	"smppbridge/configs/textfile"
+	"smppbridge/configs/i18n"
 )
 
 // Alibaba Cloud sets these limits for templates that are filed through the API.
@@ -36,7 +36,7 @@ const (
 
 const route = "filing"
 
-var errNotConfirmed = textfile.Errorf("not confirmed; nothing was filed")
+var errNotConfirmed = i18n.Errorf("not confirmed; nothing was filed")
 
 // A Filer files templates and signatures in one Alibaba Cloud account. Set its fields, then call
 // Connect.
@@ -74,12 +74,12 @@ func (f *Filer) Connect() (err error) {
 	keys := f.Keys
 	switch {
 	case f.Simulator && strings.Contains(strings.ToLower(f.Endpoint), "aliyuncs.com"):
-		err = textfile.Errorf("--plain needs the simulator's --endpoint")
+		err = i18n.Errorf("--plain needs the simulator's --endpoint")
 	case keys != nil:
 	case f.Simulator:
 		keys, err = aliyun.Static("sim-key", "sim-secret", "")
 	default:
-		err = textfile.Errorf("filing uses its own AccessKey, which the nodes should not have: pass --key-file")
+		err = i18n.Errorf("filing uses its own AccessKey, which the nodes should not have: pass --key-file")
 	}
 	if err != nil {
 		return err
@@ -98,16 +98,16 @@ func (f *Filer) checkEndpoint(c *drafts.Content) error {
 	case c.Calls.Last.IsZero() || c.Calls.Simulator == f.Simulator:
 		return nil
 	case f.Simulator:
-		return textfile.Errorf("this file was filed at Alibaba Cloud; it cannot be used with the simulator")
+		return i18n.Errorf("this file was filed at Alibaba Cloud; it cannot be used with the simulator")
 	}
-	return textfile.Errorf("this file holds the simulator's codes; remove them with `smppctl template file --end-rehearsal FILE`")
+	return i18n.Errorf("this file holds the simulator's codes; remove them with `smppctl template file --end-rehearsal FILE`")
 }
 
 // EndRehearsal resets a drafts file after a trial run with the simulator. It removes the
 // template codes and approval results. The texts and the user's decisions are kept.
 func EndRehearsal(file *drafts.File) error {
 	if !file.Calls.Simulator {
-		return textfile.Errorf("this file was not filed at the simulator; nothing was changed")
+		return i18n.Errorf("this file was not filed at the simulator; nothing was changed")
 	}
 	file.Calls = drafts.Calls{}
 	for _, d := range file.Drafts {
@@ -127,7 +127,7 @@ func (f *Filer) sleep(ctx context.Context, d time.Duration) error {
 		}
 	}
 	if ctx.Err() != nil {
-		return textfile.Errorf("interrupted; run the command again to continue")
+		return i18n.Errorf("interrupted; run the command again to continue")
 	}
 	return nil
 }

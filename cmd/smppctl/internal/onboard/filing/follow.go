@@ -9,7 +9,7 @@ import (
 	"smppbridge/bridge/provider"
 	"smppbridge/cmd/internal/onboard/drafts"
 	"smppbridge/configs"
-	"smppbridge/configs/textfile"
+	"smppbridge/configs/i18n"
 )
 
 // Refresh fetches review (audit) states from Alibaba Cloud and saves them in the drafts file.
@@ -22,7 +22,7 @@ func (f *Filer) Refresh(ctx context.Context, file *drafts.File) (provider.Catalo
 	listedAt := f.now()
 	account, err := f.api.Catalog(ctx, route)
 	if err != nil {
-		return account, textfile.Errorf("list the templates and signatures: %w", explain(err))
+		return account, i18n.Errorf("list the templates and signatures: %w", explain(err))
 	}
 	followSignatures(&file.Content, account, listedAt)
 	for _, d := range file.Drafts {
@@ -32,7 +32,7 @@ func (f *Filer) Refresh(ctx context.Context, file *drafts.File) (provider.Catalo
 		} else if err := f.refreshFiled(ctx, d, account, overdue); concernsEntry(err) {
 			f.say("draft %d: %v; if %s was deleted, remove the draft's code and state", d.ID, explain(err), d.Code)
 		} else if err != nil {
-			return account, textfile.Errorf("draft %d: %w", d.ID, explain(err))
+			return account, i18n.Errorf("draft %d: %w", d.ID, explain(err))
 		}
 		if d.Code != "" && file.Calls.Last.IsZero() {
 			// recordCall notes in the drafts file whether the template codes come from the

@@ -10,7 +10,7 @@ import (
 	"smppbridge/bridge/template"
 	"smppbridge/cmd/internal/onboard/check"
 	"smppbridge/cmd/internal/onboard/drafts"
-	"smppbridge/configs/textfile"
+	"smppbridge/configs/i18n"
 )
 
 // A step is the planned API request for one draft (proposed template).
@@ -87,7 +87,7 @@ func checkDraft(c *drafts.Content, d *drafts.Draft, planned []step) error {
 		}
 		filed := other.FiledText == d.Text && slices.Contains([]drafts.State{drafts.Filing, drafts.InAudit, drafts.Approved}, other.State)
 		if filed || other.Text == d.Text && slices.ContainsFunc(planned, func(s step) bool { return s.id == other.ID }) {
-			return textfile.Errorf("draft %d has the same text; one template works with all signatures", other.ID)
+			return i18n.Errorf("draft %d has the same text; one template works with all signatures", other.ID)
 		}
 	}
 	return nil
@@ -97,20 +97,20 @@ func (f *Filer) checkSignature(a aliyun.TemplateApplication, account provider.Ca
 	switch state := findSignature(account, a.Signature).State; {
 	case a.International:
 	case state == provider.AuditPending:
-		return textfile.Errorf("its signature %s is still in audit", a.Signature)
+		return i18n.Errorf("its signature %s is still in audit", a.Signature)
 	case !state.Passed():
-		return textfile.Errorf("it needs an approved signature; run `smppctl template file --sign %s%s`", cmp.Or(a.Signature, "NAME"), f.Flags)
+		return i18n.Errorf("it needs an approved signature; run `smppctl template file --sign %s%s`", cmp.Or(a.Signature, "NAME"), f.Flags)
 	case a.Class != drafts.OTP && !slices.ContainsFunc(account.Signatures, func(s provider.CatalogSignature) bool {
 		return s.Name == a.Signature && s.State.Passed() && !s.CodesOnly
 	}):
-		return textfile.Errorf("its signature %s is for one-time codes only (验证码类型); it needs a general signature", a.Signature)
+		return i18n.Errorf("its signature %s is for one-time codes only (验证码类型); it needs a general signature", a.Signature)
 	}
 	return nil
 }
 
 func (f *Filer) checkProof(a aliyun.TemplateApplication) error {
 	if !a.International && check.NeedsProof(a) && len(a.Proofs) == 0 && !f.Simulator {
-		return textfile.Errorf("a promotion needs proof that the recipients agreed; pass --proof, or file it in Alibaba Cloud's console")
+		return i18n.Errorf("a promotion needs proof that the recipients agreed; pass --proof, or file it in Alibaba Cloud's console")
 	}
 	return nil
 }

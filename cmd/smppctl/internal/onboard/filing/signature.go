@@ -12,7 +12,7 @@ import (
 	"smppbridge/bridge/provider/aliyun"
 	"smppbridge/bridge/template"
 	"smppbridge/cmd/internal/onboard/drafts"
-	"smppbridge/configs/textfile"
+	"smppbridge/configs/i18n"
 )
 
 // maxSignRemark limits the description of an SMS signature (sender name), in characters.
@@ -64,7 +64,7 @@ func (f *Filer) fileSignature(ctx context.Context, a aliyun.SignApplication, bef
 	}
 	after, queryErr := f.querySignature(ctx, a.Name)
 	if queryErr != nil || after.State == before.State && after.Order == before.Order {
-		return after, textfile.Errorf("the call got no clear answer; run the command again later: %w", err)
+		return after, i18n.Errorf("the call got no clear answer; run the command again later: %w", err)
 	}
 	return after, nil
 }
@@ -88,28 +88,28 @@ func (f *Filer) querySignature(ctx context.Context, name string) (aliyun.SignDet
 func (f *Filer) planSignature(ctx context.Context, a *aliyun.SignApplication) error {
 	for _, finding := range template.LintSignature(a.Name) {
 		if finding.Warning {
-			return textfile.Errorf("signature %q %v", a.Name, errors.New(finding.Text))
+			return i18n.Errorf("signature %q %v", a.Name, errors.New(finding.Text))
 		}
 		f.say("warning: %s %v", a.Name, errors.New(finding.Text))
 	}
 	if utf8.RuneCountInString(a.Remark) > maxSignRemark {
-		return textfile.Errorf("--description has more than %d characters", maxSignRemark)
+		return i18n.Errorf("--description has more than %d characters", maxSignRemark)
 	}
 	list, err := f.api.Qualifications(ctx, route)
 	if err != nil {
-		return textfile.Errorf("list the qualifications: %w", explain(err))
+		return i18n.Errorf("list the qualifications: %w", explain(err))
 	}
 	if len(list) == 0 {
-		return textfile.Errorf("the account has no approved qualification (资质); submit the company's documents in Alibaba Cloud's console first")
+		return i18n.Errorf("the account has no approved qualification (资质); submit the company's documents in Alibaba Cloud's console first")
 	}
 	thirdParty := a.Authorization != ""
 	list = slices.DeleteFunc(list, func(q aliyun.Qualification) bool { return q.UseBySelf == strconv.FormatBool(thirdParty) })
 	switch {
 	case len(list) > 0:
 	case thirdParty:
-		return textfile.Errorf("the account has no approved qualification for others (他用), which --authorization-letter needs")
+		return i18n.Errorf("the account has no approved qualification for others (他用), which --authorization-letter needs")
 	default:
-		return textfile.Errorf("the account's approved qualifications are all for others (他用); pass --authorization-letter, or submit one for your own use (自用)")
+		return i18n.Errorf("the account's approved qualifications are all for others (他用); pass --authorization-letter, or submit one for your own use (自用)")
 	}
 	for _, q := range list {
 		if q.ID == a.Qualification || a.Qualification == "" && len(list) == 1 {
@@ -121,7 +121,7 @@ func (f *Filer) planSignature(ctx context.Context, a *aliyun.SignApplication) er
 	for _, q := range list {
 		f.say("%s  %s", q.ID, q.Company)
 	}
-	return textfile.Errorf("choose one of these approved qualifications with --qualification")
+	return i18n.Errorf("choose one of these approved qualifications with --qualification")
 }
 
 func (f *Filer) saveSignature(file *drafts.File, known aliyun.SignDetails) error {

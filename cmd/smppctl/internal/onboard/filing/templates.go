@@ -10,7 +10,7 @@ import (
 	"smppbridge/bridge/provider/aliyun"
 	"smppbridge/cmd/internal/onboard/drafts"
 	"smppbridge/configs"
-	"smppbridge/configs/textfile"
+	"smppbridge/configs/i18n"
 )
 
 // maxFailures is the number of consecutive failed API calls that stops Filer.Templates. Only
@@ -24,11 +24,11 @@ const maxFailures = 3
 func (f *Filer) Templates(ctx context.Context, file *drafts.File) error {
 	switch {
 	case f.Quota < 1 || f.ListLag < 0:
-		return textfile.Errorf("--quota must be positive, and --list-lag must not be negative")
+		return i18n.Errorf("--quota must be positive, and --list-lag must not be negative")
 	case !f.Simulator && f.Interval < MinInterval:
-		return textfile.Errorf("--interval must be at least %v, except with the simulator", MinInterval)
+		return i18n.Errorf("--interval must be at least %v, except with the simulator", MinInterval)
 	case !f.Simulator && f.Website == "":
-		return textfile.Errorf("the audit needs the address of your company's website: pass --website")
+		return i18n.Errorf("the audit needs the address of your company's website: pass --website")
 	}
 	if err := f.checkReplaced(); err != nil {
 		return err
@@ -55,7 +55,7 @@ func (f *Filer) Templates(ctx context.Context, file *drafts.File) error {
 	f.PrintStates(&file.Content)
 	open := slices.DeleteFunc(slices.Clone(file.Drafts), func(d *drafts.Draft) bool { return !d.AwaitsFiling() && !unanswered(d) })
 	if len(open) > postponed {
-		return textfile.Errorf("%d agreed drafts were skipped, refused or not answered; see above", len(open)-postponed)
+		return i18n.Errorf("%d agreed drafts were skipped, refused or not answered; see above", len(open)-postponed)
 	}
 	return nil
 }
@@ -66,7 +66,7 @@ func (f *Filer) checkReplaced() error {
 	isCopied := drafts.Unreplaced.MatchString
 	values := append([]string{f.Website, f.Company, f.OrganizationCode}, f.Proofs...)
 	if at := slices.IndexFunc(values, isCopied); at >= 0 && !f.Simulator {
-		return textfile.Errorf("%s is only a placeholder: replace it with your company's own value", values[at])
+		return i18n.Errorf("%s is only a placeholder: replace it with your company's own value", values[at])
 	}
 	if isCopied(f.Website) {
 		f.Website = ""
@@ -113,10 +113,10 @@ func (f *Filer) fileAll(ctx context.Context, file *drafts.File, steps []step) (p
 		case strings.HasPrefix(code, "Throttling"):
 			failures++
 		default:
-			return 0, textfile.Errorf("draft %d: %w", steps[0].id, explain(err))
+			return 0, i18n.Errorf("draft %d: %w", steps[0].id, explain(err))
 		}
 		if failures == maxFailures {
-			return 0, textfile.Errorf("%d calls in a row failed; run the command again later: %w", failures, err)
+			return 0, i18n.Errorf("%d calls in a row failed; run the command again later: %w", failures, err)
 		}
 	}
 	return len(steps), nil

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"smppbridge/cmd/internal/onboard/drafts"
-	"smppbridge/configs/textfile"
+	"smppbridge/configs/i18n"
 )
 
 // join merges another draft (a proposed template) into d. Afterwards d matches the messages of
@@ -30,7 +30,7 @@ func (r *dialogue) join(d *drafts.Draft, argument string) error {
 	id, _ := strconv.Atoi(argument)
 	other := r.file.Draft(id)
 	if !slices.Contains(others, other) {
-		return textfile.Errorf("%q is not the ID of another unfiled draft of the class %s", argument, d.Class)
+		return i18n.Errorf("%q is not the ID of another unfiled draft of the class %s", argument, d.Class)
 	}
 	texts := append(clientTexts(d), clientTexts(other)...)
 	a, b := d.ForClients(), other.ForClients()
@@ -45,7 +45,7 @@ func (r *dialogue) join(d *drafts.Draft, argument string) error {
 			return nil
 		}
 	}
-	return textfile.Errorf("no common text was found; edit this draft to match both, then join again")
+	return i18n.Errorf("no common text was found; edit this draft to match both, then join again")
 }
 
 // token matches a variable, a word or number, or one other character.
