@@ -14,7 +14,7 @@ import (
 
 const examplesName = "Java and PHP examples"
 
-// examplePage is the manual's page with example programs, relative to the repository's root.
+// examplePage is the manual's page that links to the example programs, relative to the repository's root.
 const examplePage = "cmd/manual/en/http.md"
 
 // exampleSections lists its sections. Each has a sender, followed by a webhook receiver.
@@ -23,8 +23,8 @@ var exampleSections = []struct{ title, tool string }{
 	{"PHP", "php"},
 }
 
-// exampleProgram matches a program in a page: its file name, command line and source code.
-var exampleProgram = regexp.MustCompile("(?s)Save the program as (\\w+\\.\\w+).*?`(.+?)`.*?```\\w+\n(.*?)```")
+// exampleProgram matches a program in a page: the link to its file, and its command line.
+var exampleProgram = regexp.MustCompile("(?s)\\]\\((\\.\\./examples/[\\w.]+)\\).*?`(.+?)`")
 
 // playExamples runs the programs of all sections against one node, as a reader would. Only the
 // addresses and the key are replaced.
@@ -49,16 +49,16 @@ func (r *report) playExamples(ctx context.Context, daemonPath, dir string) error
 		}
 		_, section, _ := strings.Cut(string(page), "\n### "+p.title+"\n")
 		section, _, _ = strings.Cut(section, "\n### ")
-		r.check(p.title, "sends a code and receives its webhook", playPage(ctx, local.Replace(section), dir, port))
+		r.check(p.title, "sends a code and receives its webhook", playPage(ctx, section, local, dir, port))
 	}
 	return d.stop()
 }
 
 // playPage checks that both programs of a page report the delivery of a one-time code.
-func playPage(ctx context.Context, page, dir string, port int) error {
+func playPage(ctx context.Context, page string, local *strings.Replacer, dir string, port int) error {
 	ctx, cancel := context.WithTimeout(ctx, 2*clientLimit)
 	defer cancel()
-	programs, err := buildExamples(ctx, page, dir)
+	programs, err := buildExamples(ctx, page, local, dir)
 	if err != nil {
 		return err
 	}
@@ -90,9 +90,9 @@ func playPage(ctx context.Context, page, dir string, port int) error {
 	return nil
 }
 
-// buildExamples saves and compiles the programs of a page. It returns the commands that start
-// them.
-func buildExamples(ctx context.Context, page, dir string) (programs []*exec.Cmd, err error) {
+// buildExamples saves the programs that a page links to, with the local addresses, and compiles
+// them. It returns the commands that start them.
+func buildExamples(ctx context.Context, page string, local *strings.Replacer, dir string) (programs []*exec.Cmd, err error) {
 	command := func(line string) *exec.Cmd {
 		// The program "env" handles a leading assignment, such as KEY=value.
 		cmd := exec.CommandContext(ctx, "env", strings.Fields(line)...)
@@ -100,8 +100,12 @@ func buildExamples(ctx context.Context, page, dir string) (programs []*exec.Cmd,
 		return cmd
 	}
 	for _, m := range exampleProgram.FindAllStringSubmatch(page, -1) {
-		name, line, source := m[1], m[2], m[3]
-		if err := os.WriteFile(filepath.Join(dir, name), []byte(source), 0o600); err != nil {
+		name, line := filepath.Base(m[1]), local.Replace(m[2])
+		source, err := os.ReadFile(filepath.Join(filepath.Dir(examplePage), m[1]))
+		if err != nil {
+			return nil, err
+		}
+		if err := os.WriteFile(filepath.Join(dir, name), []byte(local.Replace(string(source))), 0o600); err != nil {
 			return nil, err
 		}
 		if compile, start, ok := strings.Cut(line, "&&"); ok {
