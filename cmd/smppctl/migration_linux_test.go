@@ -30,6 +30,9 @@ func TestMigrationPage(t *testing.T) {
 	t.Parallel()
 	m := newMigration(t)
 	steps, _, _ := strings.Cut(m.readWithAddresses("../manual/en/migration.md"), "\n## What the import converts\n")
+	// The page leaves the review and the filing to drafts.md.
+	const adopt = "$ smppctl template adopt"
+	steps = strings.Replace(steps, adopt, m.readWithAddresses("testdata/migration/approval.txt")+adopt, 1)
 	for _, s := range pageSteps(t, steps) {
 		switch {
 		case s.command == "":
