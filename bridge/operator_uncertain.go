@@ -20,7 +20,7 @@ func (b *Bridge) Uncertain(ctx context.Context, after uint64, limit int) (list [
 	syncing, cancel := context.WithTimeout(ctx, state.CatchUpTimeout)
 	defer cancel()
 	if err := b.state.Cluster.Sync(syncing); err != nil {
-		return nil, 0, fmt.Errorf("%w: %w", errLeaderUnreachable, err)
+		return nil, 0, fmt.Errorf("%w: %w", ErrLeaderUnreachable, err)
 	}
 	found, err := b.state.Store.Unresolved(store.Number(after), limit)
 	if err != nil {

@@ -173,9 +173,9 @@ func checkExactID(rows []foundRow, account string, converted bool) error {
 	for _, r := range rows {
 		switch {
 		case converted:
-			return fmt.Errorf("%w: the id may be hexadecimal or decimal; give the whole message_id, as \"smppctl find\" shows it", ErrBadQuery)
+			return BadQuery("short_id", "the id may be hexadecimal or decimal; give the whole message_id, as \"smppctl find\" shows it")
 		case account == "" && r.Account != rows[0].Account:
-			return fmt.Errorf("%w: several accounts have a message with this id; name the account", ErrBadQuery)
+			return BadQuery("shared_id", "several accounts have a message with this id; name the account")
 		}
 	}
 	return nil

@@ -25,7 +25,7 @@ func (s *search) addSlower(duration string) error {
 	}
 	d, err := time.ParseDuration(duration)
 	if err != nil || d < 0 {
-		return fmt.Errorf("%w: slower must be a duration such as 30s or 5m", ErrBadQuery)
+		return BadQuery("bad_slower", "slower must be a duration such as 30s or 5m")
 	}
 	s.details = s.details.and(fmt.Sprint("handset_ms > ", d.Milliseconds()))
 	return nil
@@ -48,7 +48,7 @@ func (s *search) addReceipt(f Filter, scope Scope) error {
 	case store.ReceiptDelivered.String(), store.ReceiptRefused.String(), store.ReceiptExpired.String():
 		s.details = s.details.and(owners+"instr(steps, ?))", " receipt "+result)
 	default:
-		return fmt.Errorf("%w: receipt must be waiting, delivered, refused or expired", ErrBadQuery)
+		return BadQuery("bad_receipt", "receipt must be waiting, delivered, refused or expired")
 	}
 	return nil
 }
@@ -71,7 +71,7 @@ func waitingReceipts(o Outboxes, account string) (numbers []store.Number, err er
 				}
 			}
 			if len(numbers) > maxWaitingReceipts {
-				return nil, fmt.Errorf("%w: more than %d receipts wait, which is too many to search", ErrBadQuery, maxWaitingReceipts)
+				return nil, BadQuery("many_receipts", "more than %d receipts wait, which is too many to search", maxWaitingReceipts)
 			}
 			more = len(page) == MaxLimit
 		}

@@ -25,7 +25,7 @@ func TestErrorsFollowTheLanguage(t *testing.T) {
 		{"resume prefix test:+852", "号段 test:+852 未暂停", "is not paused"},
 		{"pause prefix +852", "连同账号", "invalid pause"},
 		{"drain", "--force 强制排空", "no other node"},
-		{"policy check missing.yaml", "smppctl: missing.yaml：文件或目录不存在", "no such file"},
+		{"policy check missing.yaml", "missing.yaml：文件或目录不存在", "no such file"},
 		{"find --since 3天", "--since 须为时间", "is neither a time"},
 		{"audit --since 3天", "--since 须为时间", "is neither a time"},
 		{"audit --before 3天", "--before 须为时间", "is neither a time"},

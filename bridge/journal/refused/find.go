@@ -172,7 +172,7 @@ func newSearch(q Query, now time.Time) (search, error) {
 		return s, fmt.Errorf("%w: reason must be one of %s", journal.ErrBadQuery, strings.Join(slices.Sorted(maps.Keys(sentences)), ", "))
 	}
 	if _, err := fmt.Sscanf(q.After, "%d-%d-%s", &s.Cursor.At, &s.Cursor.ID, &s.Cursor.Node); q.After != "" && err != nil {
-		return s, fmt.Errorf("%w: after must be the value of next in the previous page", journal.ErrBadQuery)
+		return s, journal.BadQuery("bad_page", "after must be the value of next in the previous page")
 	}
 	_, err := q.phoneCondition()
 	return s, err

@@ -91,42 +91,64 @@ func (c Client) do(ctx context.Context, method, path string, body any) (*http.Re
 	if resp.StatusCode != http.StatusOK && resp.StatusCode != http.StatusAccepted {
 		defer resp.Body.Close()
 		b, _ := io.ReadAll(io.LimitReader(resp.Body, maxAnswer)) // best effort: the body only adds detail to the error
-		refusal := fmt.Errorf("the node answers %s%s", resp.Status, reason(b)+c.refusalAdvice(req, resp.StatusCode, string(b)))
-		return nil, statusError{error: refusal, code: resp.StatusCode, body: string(b), socket: c.Socket}
+		return nil, c.newStatusError(req, resp, b)
 	}
 	return resp, nil
 }
+
+// causeTooOld is the cause that a client gives to the 404 of http.ServeMux.
+const causeTooOld = "too_old"
 
 // A statusError is a node's refusal of a request.
 type statusError struct {
 	error
 	code   int
 	body   string
-	socket string // the client's Socket
+	reason Reason
+	// hasAdvice is true if the client has added advice to the node's text.
+	hasAdvice bool
+	socket    string // the client's Socket
+}
+
+func (c Client) newStatusError(req *http.Request, resp *http.Response, body []byte) statusError {
+	var answer Error
+	_ = json.Unmarshal(body, &answer) // A body that is not JSON has no reason.
+	e := statusError{code: resp.StatusCode, body: string(body), reason: answer.Reason, socket: c.Socket}
+	lacksRoute := e.code == http.StatusNotFound && strings.HasPrefix(e.body, "404 page not found")
+	if lacksRoute {
+		e.reason.Cause = causeTooOld
+	}
+	advice := c.refusalAdvice(req, e)
+	e.hasAdvice = advice != ""
+	e.error = fmt.Errorf("the node answers %s%s%s", resp.Status, answer.suffix(), advice)
+	return e
 }
 
 // HasStatus reports whether err is a response with this HTTP status.
-func HasStatus(err error, code int) bool {
-	var refusal statusError
-	return errors.As(err, &refusal) && refusal.code == code
-}
+func HasStatus(err error, code int) bool { return StatusIn(err) == code }
 
-// HasAdminSocket reports whether err is a refusal by a local node whose admin socket the client
-// would use as root.
-func HasAdminSocket(err error) bool {
+// SudoWouldHelp reports whether err is a local node's demand for a login, which root would avoid
+// through the admin socket. It is false if the error has more specific advice.
+func SudoWouldHelp(err error) bool {
 	refusal, _ := errors.AsType[statusError](err)
+	if refusal.reason.Cause != CauseNoLogin || refusal.hasAdvice {
+		return false
+	}
 	// An ordinary user cannot look into the data directory.
 	_, err = os.Stat(refusal.socket)
 	return err == nil || errors.Is(err, os.ErrPermission)
 }
 
-// AnswerIn returns the HTTP status of a node's refusal, and the node's translation of it, if any.
-// The status is 0 for other errors.
-func AnswerIn(err error) (status int, translation string) {
+// StatusIn returns the HTTP status of a node's refusal, and 0 for other errors.
+func StatusIn(err error) int {
 	refusal, _ := errors.AsType[statusError](err)
-	var body TranslatedError
-	_ = json.Unmarshal([]byte(refusal.body), &body) // A body that is not JSON has no translation.
-	return refusal.code, body.Translation
+	return refusal.code
+}
+
+// IsBareRefusal reports whether err is a node's refusal to which nobody has added any text.
+func IsBareRefusal(err error) bool {
+	refusal, ok := err.(statusError)
+	return ok && !refusal.hasAdvice
 }
 
 // NotFoundIn returns the response in an error of [GetMessage].
@@ -144,10 +166,9 @@ func PausedIn(err error) (body Paused) {
 	return body
 }
 
-// reason formats the JSON of an [Error] as a suffix for an error message.
-func reason(body []byte) string {
-	var e Error
-	if json.Unmarshal(body, &e) != nil || e.Error == "" {
+// suffix formats the response as the end of an error message.
+func (e Error) suffix() string {
+	if e.Error == "" {
 		return ""
 	}
 	if e.Status == nil || e.Until.IsZero() {

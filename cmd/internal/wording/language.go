@@ -17,8 +17,10 @@
 //
 // All help of smppctl is translated likewise, by [Language.Help] and help.yaml.
 //
-// The patterns of [Language.Detail] and [Language.APIError] recognize finished English text. They
-// serve the stored details of refusals, and the APIs' errors. Use them for nothing else.
+// A refusal of the admin API has a cause, which selects a key: see [Refuse] and [Language.APIError].
+//
+// The patterns of [Language.Detail] recognize finished English text. They serve the stored details
+// of refused messages. Use them for nothing else.
 package wording
 
 import (
@@ -27,7 +29,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"io/fs"
-	"net/http"
 	"strconv"
 	"strings"
 	"sync"
@@ -43,10 +44,9 @@ const English = "en"
 
 // A Language holds the texts of one language. It is read-only.
 type Language struct {
-	Code      string // "en" or "zh"
-	words     map[string]string
-	apiErrors map[string]string // translations of phrases in the admin API's errors
-	console   bool              // see ForConsole
+	Code    string // "en" or "zh"
+	words   map[string]string
+	console bool // see ForConsole
 }
 
 // For returns the language with the code "en" or "zh".
@@ -62,12 +62,9 @@ var Languages = sync.OnceValue(func() map[string]*Language {
 	pairs := readWords()
 	languages := map[string]*Language{}
 	for i, code := range []string{English, "zh"} {
-		l := &Language{Code: code, words: map[string]string{}, apiErrors: map[string]string{}}
+		l := &Language{Code: code, words: map[string]string{}}
 		for key, pair := range pairs {
 			l.words[key] = pair[i]
-			if strings.HasPrefix(key, "api_error.") {
-				l.apiErrors[pair[0]] = pair[i]
-			}
 		}
 		languages[code] = l
 	}
@@ -145,25 +142,4 @@ func (l *Language) Label(prefix, value string) string {
 		return value
 	}
 	return l.Word(prefix+value, value)
-}
-
-// APIError translates an error of the admin API, using words/api_errors.yaml. The translations
-// omit details such as names and limits, so the English original is appended. The console's pages
-// show those details themselves, so there a known refusal stands alone.
-func (l *Language) APIError(status int, text string) string {
-	if l.Code == English {
-		return text
-	}
-	var longest string
-	sentence := l.Word(fmt.Sprint("api_status.", status), l.Text("api_status.other"))
-	for phrase, translation := range l.apiErrors {
-		if len(phrase) > len(longest) && strings.Contains(text, phrase) {
-			longest, sentence = phrase, translation
-		}
-	}
-	isKnownRefusal := longest != "" && status < http.StatusInternalServerError
-	if l.console && isKnownRefusal {
-		return sentence
-	}
-	return l.Text("api_status.original", sentence, text)
 }

@@ -46,6 +46,8 @@ func (l *Language) explain(err error) (text string, known bool) {
 		return l.explainFaults(e), true
 	case textfile.EncodingError:
 		return l.Text("document_encoding", fmt.Sprint(e.Line)), true
+	case *causeError:
+		return l.causeText(e.cause, e.args...), true
 	case phrased:
 		return l.explainPhrase(e)
 	case interface{ RefusalReason() string }:

@@ -8,7 +8,6 @@ import (
 )
 
 func TestTranslatedErrorPhrasesExistInTheSource(t *testing.T) {
-	w := wordingFor(t, "zh")
 	var source []byte
 	for _, name := range sourcesBelow(t, append([]string{"cmd/internal"}, patternSources...)...) {
 		text, err := os.ReadFile(name)
@@ -16,11 +15,6 @@ func TestTranslatedErrorPhrasesExistInTheSource(t *testing.T) {
 			t.Fatal(err)
 		}
 		source = append(source, text...)
-	}
-	for phrase := range w.apiErrors {
-		if !bytes.Contains(source, []byte(phrase)) {
-			t.Errorf("the Go sources do not contain the error phrase %q; update words/api_errors.yaml", phrase)
-		}
 	}
 	for _, p := range detailPatterns() {
 		for _, phrase := range placeholder.Split(wordingFor(t, "en").Text(p.key), -1) {

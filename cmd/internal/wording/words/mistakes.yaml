@@ -39,17 +39,8 @@ mistake.task.stop: ["To stop the node, run:\n  sudo systemctl stop smppbridged",
 mistake.task.uninstall: ["To uninstall, remove the package smppbridge with apt-get or rpm. The data and the configuration stay.", "如需卸载，请用 apt-get 或 rpm 删除软件包 smppbridge。数据和配置会保留。"]
 mistake.task.upgrade: ["To change the release, first read the manual's upgrade.md. Then install the package with apt-get or rpm.", "如需升级或降级，请先阅读手册的 upgrade.md，再用 apt-get 或 rpm 安装软件包。"]
 
-# The refusal of a mistyped argument, on a terminal.
-mistake.account: ["no such account. See:\n  smppctl accounts", "没有该账号。参见：\n  smppctl accounts"]
+# A mistyped argument.
 mistake.not_paused: ["{1} {2} is not paused. See:\n  smppctl pauses", "{1} {2} 未暂停。参见：\n  smppctl pauses"]
-mistake.number: ["number {1} of the list is not a mobile number", "第 {1} 个号码不是有效的手机号"]
-mistake.full_number: ["number {1} of the list is not a full mobile number; begin an international number with + and its country code", "第 {1} 个号码不是完整的手机号；境外号码请加上 + 和国家代码"]
-mistake.phone: ["enter a full mainland mobile number, or begin with + and a country code", "请输入完整的手机号；境外号码请加上 + 和国家代码"]
-mistake.pause_kind: ["nothing was changed: the kind must be account, template, route or prefix", "未做任何改动：类型须为 account（账号）、template（模板）、route（通道）或 prefix（号段）"]
-mistake.prefix: ["nothing was changed: write the account and the prefix like shop:+852", "未做任何改动：号段须连同账号一起写，例如 shop:+852"]
-mistake.last_node: ["no other node accepts messages{1}; start or undrain another node first, or use --force", "没有其他节点可以受理短信{1}；请先启动或恢复另一个节点，或加 --force 强制排空"]
-mistake.state: ["--state must be {1} or {2}", "--state 须为 {1} 或 {2}"]
-mistake.time: ["--{1} needs a time such as today, 10:00 or 2026-01-05, or a duration such as 30m or 7d", "--{1} 须为时间（如 今天、10:00、2026-01-05）或时长（如 30m、7d）"]
 mistake.file: ["{1}: no such file or directory", "{1}：文件或目录不存在"]
 
 # The local node's demand for a login, on a terminal.

@@ -39,5 +39,5 @@ replace.unconfirmed: ["It is unknown whether 【{2}】 is registered at {3} (clo
 replace.refused_accounts: ["These accounts may not use 【{2}】, so their messages with 【{1}】 are refused: {3}. To allow it, specify them for the replacement.", "以下账号无权使用【{2}】，其带有【{1}】的短信会被拒绝：{3}。如需允许，请在更换时指定这些账号。"]
 
 # Refusals.
-edit.two_signatures: ["Specify two different signatures: the old one and the new one.", "请填写旧签名和新签名，且两者不能相同。"]
-edit.former_signature: ["【{1}】 was replaced with 【{2}】. To use it again, replace 【{2}】 with it, or remove it from former_signatures in the policy.", "【{1}】已更换为【{2}】。如需恢复使用，请将【{2}】更换回该签名，或在策略的 former_signatures 中删除它。"]
+api_error.two_signatures: ["Specify two different signatures: the old one and the new one.", "请填写旧签名和新签名，且两者不能相同。"]
+api_error.former_signature: ["【{1}】 was replaced with 【{2}】. To use it again, replace 【{2}】 with it, or remove it from former_signatures in the policy.", "【{1}】已更换为【{2}】。如需恢复使用，请将【{2}】更换回该签名，或在策略的 former_signatures 中删除它。"]

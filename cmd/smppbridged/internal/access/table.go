@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/wording"
 )
 
 const (
@@ -154,7 +155,7 @@ func (t *table) update(name string, change update, now time.Time) error {
 	}
 	switch {
 	case change.password != "" && u.Expires != 0, change.validity != 0 && u.Password != "":
-		return adminapi.Refuse(http.StatusConflict, "a user has either a password or a token; add a second user for the other kind")
+		return wording.Refuse(http.StatusConflict, "other_credential")
 	case change.password != "":
 		u.Password = change.password
 		t.revoke(func(k token) bool { return k.Name == name })

@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"encoding/json"
 	"errors"
 	"log/slog"
 	"net/http"
@@ -30,7 +31,11 @@ func TestResponseThatCannotBeEncoded(t *testing.T) {
 	if w.Code != http.StatusInternalServerError || !strings.Contains(w.Body.String(), "cannot be encoded") {
 		t.Errorf("response = %d %s, want 500 and the cause", w.Code, w.Body)
 	}
-	if chinese := wording.Languages()["zh"].APIError(w.Code, w.Body.String()); !strings.Contains(chinese, "请求已执行") {
+	var reason adminapi.Reason
+	if err := json.Unmarshal(w.Body.Bytes(), &reason); err != nil {
+		t.Fatal(err)
+	}
+	if chinese := wording.Languages()["zh"].APIError(w.Code, reason); !strings.Contains(chinese, "请求已执行") {
 		t.Errorf("translation = %q, want it to say that the request was carried out", chinese)
 	}
 	for _, want := range []string{"level=ERROR", "GET /time", "year outside of range"} {
@@ -39,7 +44,7 @@ func TestResponseThatCannotBeEncoded(t *testing.T) {
 		}
 	}
 
-	w = get(&adminapi.Refusal{Status: http.StatusConflict, Err: errors.New("it is too late"), Body: tooLate})
+	w = get(adminapi.WithBody(adminapi.WithCause(http.StatusConflict, "failed", errors.New("it is too late")), tooLate))
 	if w.Code != http.StatusConflict || !strings.Contains(w.Body.String(), "it is too late") {
 		t.Errorf("refusal = %d %s, want 409 and its sentence", w.Code, w.Body)
 	}

@@ -3,11 +3,14 @@ package admin
 import (
 	"context"
 	"errors"
+	"fmt"
 	"net"
 	"net/http"
+	"strconv"
 	"time"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/wording"
 	"smppbridge/cmd/smppbridged/internal/drain"
 	"smppbridge/store"
 )
@@ -39,8 +42,8 @@ func (s *Server) readiness(r request, _ empty) ([]adminapi.Readiness, error) {
 }
 
 var (
-	errNoNode    = badRequest("node is missing: set it to the member's node_id")
-	errStrayAddr = badRequest("addr is allowed only for join")
+	errNoNode    = badRequest("node_missing")
+	errStrayAddr = badRequest("stray_addr")
 )
 
 func (s *Server) addMember(r request, req adminapi.MemberRequest) (out adminapi.ChangedMember, err error) {
@@ -48,7 +51,7 @@ func (s *Server) addMember(r request, req adminapi.MemberRequest) (out adminapi.
 		return out, errNoNode
 	}
 	if host, port, err := net.SplitHostPort(req.Addr); err != nil || port == "0" || port == "" || host == "" {
-		return out, badRequest("addr %q is not host:port: use the node's cluster.advertise", req.Addr)
+		return out, badRequest("bad_addr", strconv.Quote(req.Addr))
 	}
 	return s.changeMember(r, req.Node, func(ctx context.Context) error { return s.Cluster.Join(ctx, req.Node, req.Addr) })
 }
@@ -90,10 +93,10 @@ func (s *Server) transfer(r request, req adminapi.MemberRequest) (out adminapi.L
 func (s *Server) leave(r request, _ empty) (out adminapi.Left, err error) {
 	self := s.Config.NodeID
 	if members := s.Cluster.Members(); len(members) == 1 && members[0].ID == self {
-		return out, adminapi.Refuse(http.StatusConflict, "this node is the only member and cannot leave the cluster: stop it instead")
+		return out, wording.Refuse(http.StatusConflict, "only_member")
 	}
 	if err := s.Ready(); err != nil && !errors.Is(err, drain.ErrDrained) {
-		return out, adminapi.Refuse(http.StatusServiceUnavailable, "this node cannot leave, because it is not ready: %w", err)
+		return out, adminapi.WithCause(http.StatusServiceUnavailable, "cannot_leave", fmt.Errorf("this node cannot leave, because it is not ready: %w", err))
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), membersWithin)
 	defer cancel()
@@ -106,20 +109,20 @@ func (s *Server) leave(r request, _ empty) (out adminapi.Left, err error) {
 	if r.Context().Err() != nil {
 		return out, nil // The client is gone, but the node goes on leaving. The audit log must not show a failure.
 	}
-	return adminapi.Left{Left: self}, adminapi.WithStatus(http.StatusConflict, err)
+	return adminapi.Left{Left: self}, adminapi.WithCause(http.StatusConflict, "cluster_state", err)
 }
 
 func (s *Server) drainStatus(request, empty) (adminapi.Drain, error) { return s.Drainer.Status(), nil }
 
 func (s *Server) drain(r request, req adminapi.DrainRequest) (out adminapi.Drain, err error) {
 	if req.GraceMS < 0 || req.GraceMS > time.Hour.Milliseconds() {
-		return out, badRequest("the grace period must be between 0 and 1 hour")
+		return out, badRequest("bad_grace")
 	}
 	err = s.Drainer.Start(r.Context(), time.Duration(req.GraceMS)*time.Millisecond, req.Force)
-	return s.Drainer.Status(), adminapi.WithStatus(http.StatusConflict, err)
+	return s.Drainer.Status(), withStatus(http.StatusConflict, "cluster_state", err)
 }
 
 func (s *Server) undrain(request, empty) (adminapi.Drain, error) {
 	err := s.Drainer.Undo()
-	return s.Drainer.Status(), adminapi.WithStatus(http.StatusConflict, err)
+	return s.Drainer.Status(), adminapi.WithCause(http.StatusConflict, "cluster_state", err)
 }

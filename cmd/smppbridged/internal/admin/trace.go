@@ -2,20 +2,19 @@ package admin
 
 import (
 	"errors"
-	"fmt"
 	"net/http"
 	"path/filepath"
 	"time"
 
-	"smppbridge/bridge"
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/wording"
 	"smppbridge/smpp/smpptrace"
 )
 
 // startTrace starts a trace. If a trace is already running, the refusal has its status.
 func (s *Server) startTrace(_ request, req adminapi.TraceRequest) (out smpptrace.Status, err error) {
 	if _, known := s.Bridge.CountryCode(req.SystemID); !known && req.SystemID != "" && !req.AnySystemID {
-		return out, fmt.Errorf("%w; to trace its refused binds, add --any-account (any_system_id)", bridge.ErrNoAccount)
+		return out, wording.Refuse(http.StatusNotFound, "trace_account")
 	}
 	out, err = s.Tracer.Start(smpptrace.Filter{SystemID: req.SystemID, Number: req.Number}, smpptrace.Options{
 		// Clamp req.Seconds so that the multiplication cannot overflow. Both bounds are outside
@@ -24,7 +23,8 @@ func (s *Server) startTrace(_ request, req adminapi.TraceRequest) (out smpptrace
 		Unmasked: req.Unmasked,
 	})
 	if errors.Is(err, smpptrace.ErrBusy) {
-		return out, &adminapi.Refusal{Status: http.StatusConflict, Err: err, Body: adminapi.Error{Error: err.Error(), Status: &out}}
+		err = classify(err)
+		return out, adminapi.WithBody(err, adminapi.Error{Reason: adminapi.ReasonOf(err), Status: &out})
 	}
 	if err != nil && !errors.Is(err, smpptrace.ErrInvalid) {
 		s.Log.Error("trace", "err", err)

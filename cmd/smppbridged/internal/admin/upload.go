@@ -22,11 +22,11 @@ func (s *Server) putUpload(r request, _ empty) (out adminapi.Upload, err error) 
 	}
 	content, err := s.readUpload(httpserver.LongBody(r.W, r.Body), export.Options{Name: r.Query("filename"), Column: r.Query("column"), Sheet: r.Query("sheet")})
 	if err != nil {
-		return out, wording.FromContext(r.Context()).WithTranslation(adminapi.WithStatus(http.StatusBadRequest, err))
+		return out, wording.FromContext(r.Context()).WithTranslation(adminapi.WithCause(http.StatusBadRequest, "bad_upload", err))
 	}
 	switch err := s.Uploads.Put(r.Context(), id, content); {
 	case errors.Is(err, upload.ErrNotStored):
-		return out, adminapi.WithStatus(http.StatusInsufficientStorage, err)
+		return out, adminapi.WithCause(http.StatusInsufficientStorage, "not_stored", err)
 	case err != nil:
 		return out, err
 	}
@@ -63,7 +63,7 @@ func (s *Server) upload(r request, _ empty) (adminapi.Upload, error) {
 func (s *Server) findUpload(r request) (*upload.Record, error) {
 	record, err := s.Uploads.Find(r.Context(), r.PathValue("id"))
 	if err == nil && record == nil {
-		err = adminapi.Refuse(http.StatusNotFound, "the account has no uploaded texts")
+		err = wording.Refuse(http.StatusNotFound, "no_upload")
 	}
 	return record, err
 }

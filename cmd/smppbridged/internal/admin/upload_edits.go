@@ -6,6 +6,7 @@ import (
 
 	"smppbridge/bridge"
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/wording"
 	"smppbridge/cmd/smppbridged/internal/upload"
 )
 
@@ -15,7 +16,7 @@ const maxDraftEdits = 1000
 func (s *Server) editDraft(r request, change adminapi.DraftChange) (empty, error) {
 	key, err := hex.DecodeString(change.Draft)
 	if err != nil || len(key) != adminapi.DraftKeyBytes || len(change.Places) == 0 {
-		return empty{}, adminapi.Refuse(http.StatusBadRequest, "the request needs the key of a draft, and at least one place")
+		return empty{}, wording.Refuse(http.StatusBadRequest, "draft_missing")
 	}
 	source, err := s.findSource(r, change.Collected)
 	if err != nil {
@@ -26,7 +27,7 @@ func (s *Server) editDraft(r request, change adminapi.DraftChange) (empty, error
 		return empty{}, err
 	}
 	if !change.Undo && len(made)+len(change.Places) > maxDraftEdits {
-		return empty{}, adminapi.Refuse(http.StatusConflict, "these drafts can have at most %d edits", maxDraftEdits)
+		return empty{}, wording.Refuse(http.StatusConflict, "many_draft_edits", maxDraftEdits)
 	}
 	return empty{}, s.Uploads.Edit(r.Context(), source, change)
 }

@@ -177,7 +177,7 @@ func (r *request) admit(need adminapi.Role) (err error) {
 		if adminapi.StatusOf(err) == http.StatusServiceUnavailable {
 			return &statusError{Status: http.StatusServiceUnavailable, Text: r.words.Explain(err)}
 		}
-		return &statusError{Status: adminapi.StatusOf(err), Text: r.words.APIError(adminapi.StatusOf(err), err.Error())}
+		return &statusError{Status: adminapi.StatusOf(err), Text: r.words.RefusalError(err)}
 	}
 	if r.caller.IsLimited() && !slices.Contains(limitedPages, r.Pattern) {
 		r.console.cfg.Guard.AuditRefusal(r.Request, r.caller, &adminapi.Spec{Pattern: r.Pattern, Role: need})

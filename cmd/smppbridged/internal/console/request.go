@@ -2,7 +2,6 @@ package console
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -112,20 +111,11 @@ func (r *request) exchange(ctx context.Context, method, path string, body io.Rea
 }
 
 func (r *request) apiRefusal(status int, body []byte) error {
-	var refusal struct {
-		adminapi.TranslatedError
-		Cause string `json:"cause"`
-	}
 	// Some error bodies are not JSON, such as the 404 of http.ServeMux. For those, the error
 	// text is the name of the HTTP status.
-	_ = json.Unmarshal(body, &refusal)
-	if refusal.Cause == adminapi.CauseNoQuorum {
-		return &statusError{status, r.t("edit.no_quorum"), body}
-	}
-	if refusal.Translation != "" {
-		return &statusError{status, refusal.Translation, body}
-	}
-	return &statusError{status, r.words.APIError(status, cmp.Or(refusal.Error, http.StatusText(status))), body}
+	reason := adminapi.Reason{Error: http.StatusText(status)}
+	_ = json.Unmarshal(body, &reason)
+	return &statusError{status, r.words.APIError(status, reason), body}
 }
 
 func encodeBody(body any) ([]byte, error) {

@@ -37,7 +37,7 @@ func (m Messages) journalID(ctx context.Context, id string) string {
 func (m Messages) fromMsgID(ctx context.Context, text string) (string, error) {
 	id, err := cmpp.ParseMsgID(text)
 	if err != nil {
-		return "", adminapi.WithStatus(http.StatusBadRequest, err)
+		return "", adminapi.WithCause(http.StatusBadRequest, "bad_id", err)
 	}
 	head := id.Number()
 	if id.Position() == 0 || m.Journal == nil {

@@ -3,7 +3,6 @@ package lookup
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 
 	"smppbridge/bridge/journal"
@@ -85,5 +84,5 @@ func (m Messages) addMatches(ctx context.Context, s *selection, q journal.Query)
 			return nil
 		}
 	}
-	return fmt.Errorf("%w: more than %d messages match; select a state or a shorter period", journal.ErrBadQuery, maxNumbers)
+	return journal.BadQuery("many_results", "more than %d messages match; select a state or a shorter period", maxNumbers)
 }

@@ -101,7 +101,8 @@ func oneValuePerLine(input string) string {
 // verify lets the node post, because only the node has the service's network.
 func (*chatGroup) verify(ctx context.Context, s *session) error {
 	_, err := adminapi.TestNotification.Call(ctx, s.node.admin, adminapi.Empty{}, nil)
-	if status, refusal := adminapi.EditRefusalOf(err); refusal.Cause != "" {
+	status, refusal := adminapi.EditRefusalOf(err)
+	if refusal.Cause != "" && !refusal.IsUncertain(status) {
 		return errors.New(cli.WordsOf(s.Cmd).EditError(status, refusal))
 	}
 	return err

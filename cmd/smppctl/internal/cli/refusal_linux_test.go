@@ -31,27 +31,28 @@ func TestTerminalAdvisesSudoIfItAvoidsTheLogin(t *testing.T) {
 	t.Cleanup(func() { Must(os.Chmod(private, 0o700)) })
 
 	errOfCommand := errors.New("cannot compare")
-	const noLogin = "no valid login: run `smppctl login`, or send a valid token"
+	const noLogin = adminapi.CauseNoLogin
 	for _, tt := range []struct {
 		name   string
 		socket string
-		reason string
+		cause  string
+		token  string
 		stderr io.Writer
 		want   bool
 	}{
-		{"a visible socket", readable + socket, noLogin, terminal, true},
-		{"a private data directory", private + socket, noLogin, terminal, true},
-		{"no local node", t.TempDir() + socket, noLogin, terminal, false},
-		{"an address in --http", "", noLogin, terminal, false},
-		{"another refusal", readable + socket, "there are no users yet: add one before smppctl login", terminal, false},
-		{"more specific advice", readable + socket, noLogin + "; check the token", terminal, false},
-		{"a pipe", readable + socket, noLogin, io.Discard, false},
+		{"a visible socket", readable + socket, noLogin, "", terminal, true},
+		{"a private data directory", private + socket, noLogin, "", terminal, true},
+		{"no local node", t.TempDir() + socket, noLogin, "", terminal, false},
+		{"an address in --http", "", noLogin, "", terminal, false},
+		{"another refusal", readable + socket, adminapi.CauseNoUsers, "", terminal, false},
+		{"more specific advice", readable + socket, noLogin, "smppb_expired", terminal, false},
+		{"a pipe", readable + socket, noLogin, "", io.Discard, false},
 	} {
 		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-			http.Error(w, `{"error":"`+tt.reason+`"}`, http.StatusUnauthorized)
+			http.Error(w, `{"error":"refused","cause":"`+tt.cause+`"}`, http.StatusUnauthorized)
 		}))
 		t.Cleanup(server.Close)
-		node := adminapi.Client{Addr: server.URL, Socket: tt.socket}
+		node := adminapi.Client{Addr: server.URL, Socket: tt.socket, Tokens: adminapi.Tokens{Value: tt.token}}
 		cmd := &cobra.Command{SilenceErrors: true, SilenceUsage: true, RunE: func(*cobra.Command, []string) error {
 			_, err := adminapi.GetStatus.Call(t.Context(), node, adminapi.Empty{}, nil)
 			return fmt.Errorf("%w: %w", errOfCommand, err)

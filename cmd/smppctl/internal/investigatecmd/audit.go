@@ -37,7 +37,7 @@ A failed action has a second entry, with its HTTP status. A terminal shows only 
 			}[style]
 			end, err := humantime.Parse(before, time.Now())
 			if err != nil {
-				return fmt.Errorf("--before: %w", err)
+				return fmt.Errorf("--before %w", err)
 			}
 			entries, err := fetchAuditLog(cmd, node, url.Values{"since": {since}, "by": {by}})
 			if err != nil {

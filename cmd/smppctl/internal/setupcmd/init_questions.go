@@ -130,12 +130,12 @@ func (s *firstSetup) choosePassword() (string, error) {
 			s.ownPassword = true
 			return typed, nil
 		case !s.Terminal:
-			return "", errors.New(cli.Translate(s.Cmd, "edit.password"))
+			return "", errors.New(cli.Translate(s.Cmd, "api_error.password"))
 		case typed == "":
 			s.ownPassword = false
 			return rand.Text()[:cli.MaxSMPPPassword], nil
 		}
-		s.Cmd.PrintErrln(cli.Translate(s.Cmd, "edit.password"))
+		s.Cmd.PrintErrln(cli.Translate(s.Cmd, "api_error.password"))
 	}
 	return rand.Text()[:cli.MaxSMPPPassword], nil
 }
