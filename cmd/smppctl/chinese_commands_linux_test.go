@@ -100,7 +100,7 @@ func (r *chineseReader) readUserCommands() {
 		"list", "remove wang"} {
 		r.readCommand("user " + args + " --http " + r.dataDir + "/admin.sock")
 	}
-	if out, _ := r.output("user remove nobody --lang zh --http " + r.dataDir + "/admin.sock"); out != "smppctl: 没有该用户\n" {
+	if out, _ := r.output("user remove nobody --lang zh --http " + r.dataDir + "/admin.sock"); out != "smppctl: 没有该用户。\n" {
 		r.t.Errorf("output = %q, want the node's own translation", out)
 	}
 	r.readCommand("user list")

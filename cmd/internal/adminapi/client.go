@@ -147,8 +147,8 @@ func StatusIn(err error) int {
 
 // IsBareRefusal reports whether err is a node's refusal to which nobody has added any text.
 func IsBareRefusal(err error) bool {
-	refusal, ok := err.(statusError)
-	return ok && !refusal.hasAdvice
+	refusal, ok := errors.AsType[statusError](err)
+	return ok && !refusal.hasAdvice && refusal.Error() == err.Error()
 }
 
 // NotFoundIn returns the response in an error of [GetMessage].

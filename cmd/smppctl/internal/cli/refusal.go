@@ -26,7 +26,9 @@ func explainMistake(words *wording.Language, err error) string {
 	if adminapi.IsBareRefusal(err) && status < http.StatusInternalServerError {
 		return words.APIError(status, adminapi.ReasonOf(err))
 	}
-	if file, ok := err.(*fs.PathError); ok && errors.Is(file, fs.ErrNotExist) {
+	file, _ := errors.AsType[*fs.PathError](err)
+	isOnlyAboutFile := file != nil && file.Error() == err.Error()
+	if isOnlyAboutFile && errors.Is(file, fs.ErrNotExist) {
 		return words.Text("mistake.file", file.Path)
 	}
 	return ""

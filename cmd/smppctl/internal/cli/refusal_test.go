@@ -20,7 +20,7 @@ func errorOfCall(t *testing.T, refusal error, token string) error {
 }
 
 func TestRefusedDrainKeepsTheMembersReasons(t *testing.T) {
-	err := errorOfCall(t, wording.Refuse(http.StatusConflict, adminapi.CauseLastNode, " (n2: draining; n3: no answer)"), "")
+	err := errorOfCall(t, wording.Refuse(http.StatusConflict, "last_node", " (n2: draining; n3: no answer)"), "")
 	const want = "受理短信 (n2: draining; n3: no answer)"
 	if got := explainMistake(wording.Languages()["zh"], err); !strings.Contains(got, want) {
 		t.Errorf("got %q, want it to contain %q", got, want)

@@ -30,7 +30,7 @@ func TestRefusalsHaveACauseAndAChineseSentence(t *testing.T) {
 			{`POST /v1/brakes {"kind":"account","name":"nobody","mode":"hold"}`, http.StatusNotFound, "unknown_name", "当前策略中没有该名称"},
 			{`DELETE /v1/brakes/account/test`, http.StatusNotFound, adminapi.CauseNotPaused, "test 未暂停"},
 			{`POST /v1/policy {"document":"accounts: 5"}`, http.StatusBadRequest, adminapi.CauseBadPolicy, "策略有误"},
-			{`POST /v1/drain {}`, http.StatusConflict, adminapi.CauseLastNode, "没有其他节点"},
+			{`POST /v1/drain {}`, http.StatusConflict, "last_node", "没有其他节点"},
 			{`DELETE /v1/users/nobody`, http.StatusNotFound, "no_user", "没有该用户"},
 		} {
 			var reason adminapi.Reason
