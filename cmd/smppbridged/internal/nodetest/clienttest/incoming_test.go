@@ -111,9 +111,9 @@ func TestOptOuts(t *testing.T) {
 			{"POST", "/v1/optouts", `{"account":"nobody","add":["13912345678"]}`, 404},
 			{"POST", "/v1/optouts", `{"account":"test","extra":"13912345678"}`, 400},
 		} {
-			var said map[string]string
-			if st := s.RequestJSON(bad.method, bad.path, bad.body, &said); st != bad.want || strings.Contains(said["error"], Phone) {
-				t.Errorf("%s %s %s: response = %d %q, want status %d and no phone number", bad.method, bad.path, bad.body, st, said["error"], bad.want)
+			var said adminapi.Reason
+			if st := s.RequestJSON(bad.method, bad.path, bad.body, &said); st != bad.want || strings.Contains(fmt.Sprint(said), Phone) {
+				t.Errorf("%s %s %s: response = %d %q, want status %d and no phone number", bad.method, bad.path, bad.body, st, said, bad.want)
 			}
 		}
 	})
