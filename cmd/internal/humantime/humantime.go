@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"smppbridge/configs"
+	"smppbridge/configs/i18n"
 	"smppbridge/configs/textfile"
 )
 
@@ -91,7 +92,7 @@ func parse(s string, now time.Time) (_ time.Time, layout string, _ error) {
 			return t.AddDate(0, 0, days), layout, nil
 		}
 	}
-	return time.Time{}, "", textfile.Errorf("%q is neither a time such as today, yesterday, 10:00, 2026-11-21 or "+
+	return time.Time{}, "", i18n.Errorf("%q is neither a time such as today, yesterday, 10:00, 2026-11-21 or "+
 		"2026-11-21T20:15:00+08:00 nor a duration such as 30m or 7d", s)
 }
 
