@@ -228,7 +228,7 @@ func NetworkName(n netip.Prefix) string {
 }
 
 // A CMPPLayer is a connection that translates CMPP to SMPP. The listener adds it, so no SMPP client
-// can pass for one. The daemon's package cmpplayer implements it.
+// can pass for one. The daemon's package cmppadapter implements it.
 type CMPPLayer interface {
 	// CMPPVersion returns "2.0" or "3.0".
 	CMPPVersion() string

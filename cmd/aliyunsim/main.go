@@ -19,7 +19,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"smppbridge/bridge/provider/sim/aliyunsim"
-	"smppbridge/cmd/internal/terminal"
+	"smppbridge/cmd/internal/wording/terminal"
 )
 
 func main() {

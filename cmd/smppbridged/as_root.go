@@ -8,8 +8,8 @@ import (
 	"os"
 	"path/filepath"
 
-	"smppbridge/cmd/internal/runas"
-	"smppbridge/cmd/internal/unit"
+	"smppbridge/cmd/internal/host/runas"
+	"smppbridge/cmd/internal/host/unit"
 	"smppbridge/configs/i18n"
 	"smppbridge/configs/shell"
 )

@@ -11,7 +11,7 @@ import (
 	"sync"
 	"testing"
 
-	"smppbridge/cmd/internal/daemontest"
+	"smppbridge/cmd/internal/e2e/daemontest"
 	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/cmd/smppbridged/internal/nodetest"
 	"smppbridge/smpp"

@@ -13,7 +13,7 @@ import (
 	"testing"
 
 	"smppbridge/cmd/internal/adminapi"
-	"smppbridge/cmd/internal/daemontest"
+	"smppbridge/cmd/internal/e2e/daemontest"
 	"smppbridge/cmd/smppbridged/internal/nodetest"
 	"smppbridge/smpp"
 	"smppbridge/smpp/smpptest"

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"smppbridge/cmd/internal/daemontest"
+	"smppbridge/cmd/internal/e2e/daemontest"
 )
 
 // idleHeapBudget limits the live heap of a new, idle node. Under load, the collector lets the heap grow to

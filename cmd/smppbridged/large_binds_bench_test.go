@@ -23,7 +23,7 @@ import (
 
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/smppbridged/internal/node"
-	"smppbridge/cmd/smppbridged/internal/service"
+	"smppbridge/cmd/smppbridged/internal/process/service"
 	"smppbridge/smpp"
 	"smppbridge/smpp/smpptest"
 )

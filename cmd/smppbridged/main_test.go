@@ -18,7 +18,7 @@ func TestOnlyPackageHTTPServerBuildsServers(t *testing.T) {
 	server := regexp.MustCompile(`[^*]http\.Server\{|new\(http\.Server\)|http\.(ListenAnd)?Serve(TLS)?\(`)
 	err := filepath.WalkDir(".", func(path string, _ fs.DirEntry, err error) error {
 		isTestCode := strings.HasSuffix(path, "_test.go") || filepath.Dir(path) == "internal/nodetest"
-		if err != nil || !strings.HasSuffix(path, ".go") || isTestCode || filepath.Dir(path) == "internal/httpserver" {
+		if err != nil || !strings.HasSuffix(path, ".go") || isTestCode || filepath.Dir(path) == "internal/listen/httpserver" {
 			return err
 		}
 		source, err := os.ReadFile(path)

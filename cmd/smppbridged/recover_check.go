@@ -15,8 +15,8 @@ import (
 
 	"smppbridge/cluster"
 	"smppbridge/cluster/raftlog"
-	"smppbridge/cmd/internal/backupdir"
-	"smppbridge/cmd/smppbridged/internal/backupcheck"
+	"smppbridge/cmd/internal/host/backupdir"
+	"smppbridge/cmd/smppbridged/internal/recovery/backupcheck"
 	"smppbridge/configs"
 	"smppbridge/configs/i18n"
 	"smppbridge/store"

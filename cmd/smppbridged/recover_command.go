@@ -8,9 +8,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"smppbridge/cmd/internal/runas"
-	"smppbridge/cmd/internal/terminal"
+	"smppbridge/cmd/internal/host/runas"
 	"smppbridge/cmd/internal/wording"
+	"smppbridge/cmd/internal/wording/terminal"
 )
 
 const recoverHelp = `Create a single-node cluster in a new epoch, from this node's data or from a backup. Use it when

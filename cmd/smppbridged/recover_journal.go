@@ -11,7 +11,7 @@ import (
 	"smppbridge/bridge/journal"
 	"smppbridge/cluster"
 	"smppbridge/cluster/raftlog"
-	"smppbridge/cmd/internal/backupdir"
+	"smppbridge/cmd/internal/host/backupdir"
 	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/configs/i18n"
 	"smppbridge/store"

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"smppbridge/bridge/journal"
-	"smppbridge/cmd/internal/backupdir"
+	"smppbridge/cmd/internal/host/backupdir"
 	"smppbridge/configs"
 	"smppbridge/configs/i18n"
 )

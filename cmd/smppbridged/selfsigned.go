@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"smppbridge/cmd/internal/nodefiles"
+	"smppbridge/cmd/internal/host/nodefiles"
 )
 
 // selfSigned creates a self-signed certificate for `smppbridged dev --tls`. Clients can verify

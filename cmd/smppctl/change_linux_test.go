@@ -18,8 +18,8 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"smppbridge/cmd/internal/daemontest"
-	"smppbridge/cmd/internal/nodefiles"
+	"smppbridge/cmd/internal/e2e/daemontest"
+	"smppbridge/cmd/internal/host/nodefiles"
 	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/configs/shell"
 )

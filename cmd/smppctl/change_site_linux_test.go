@@ -25,8 +25,8 @@ import (
 
 	"smppbridge/bridge/provider/sim/aliyunsim"
 	"smppbridge/cmd/internal/adminapi"
-	"smppbridge/cmd/internal/daemontest"
-	"smppbridge/cmd/internal/nodefiles"
+	"smppbridge/cmd/internal/e2e/daemontest"
+	"smppbridge/cmd/internal/host/nodefiles"
 	"smppbridge/cmd/smppctl/internal/cli"
 )
 

@@ -15,7 +15,7 @@ import (
 
 	"golang.org/x/net/html"
 
-	"smppbridge/cmd/internal/daemontest"
+	"smppbridge/cmd/internal/e2e/daemontest"
 )
 
 const chinesePolicy = `

@@ -11,7 +11,7 @@ import (
 	"github.com/spf13/pflag"
 	"golang.org/x/text/encoding/simplifiedchinese"
 
-	"smppbridge/cmd/internal/terminal"
+	"smppbridge/cmd/internal/wording/terminal"
 )
 
 func TestGBKTerminal(t *testing.T) {

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"smppbridge/cmd/internal/daemontest"
-	"smppbridge/cmd/internal/nodefiles"
+	"smppbridge/cmd/internal/e2e/daemontest"
+	"smppbridge/cmd/internal/host/nodefiles"
 	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/configs"
 )

@@ -22,7 +22,7 @@ import (
 	"golang.org/x/text/encoding/simplifiedchinese"
 
 	"smppbridge/bridge/provider/sim/aliyunsim"
-	"smppbridge/cmd/internal/daemontest"
+	"smppbridge/cmd/internal/e2e/daemontest"
 	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/configs"
 )

@@ -15,7 +15,7 @@ import (
 
 	"smppbridge/bridge/provider/sim/aliyunsim"
 	"smppbridge/cmd/internal/adminapi"
-	"smppbridge/cmd/internal/daemontest"
+	"smppbridge/cmd/internal/e2e/daemontest"
 	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/smpp"
 )

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"smppbridge/cmd/internal/daemontest"
+	"smppbridge/cmd/internal/e2e/daemontest"
 )
 
 func TestErrorsFollowTheLanguage(t *testing.T) {

@@ -9,7 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"smppbridge/cmd/internal/terminal"
+	"smppbridge/cmd/internal/wording/terminal"
 	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/cmd/smppctl/internal/mistake"
 )

@@ -19,7 +19,7 @@ import (
 	"smppbridge/bridge/observe/refusal"
 	"smppbridge/bridge/state/statetest"
 	"smppbridge/cluster/gather"
-	"smppbridge/cmd/internal/daemontest"
+	"smppbridge/cmd/internal/e2e/daemontest"
 	"smppbridge/store"
 )
 

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"smppbridge/cmd/internal/terminal"
+	"smppbridge/cmd/internal/wording/terminal"
 	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/cmd/smppctl/internal/policycmd"
 )

@@ -49,7 +49,7 @@ import (
 	"os/signal"
 	"syscall"
 
-	"smppbridge/cmd/internal/terminal"
+	"smppbridge/cmd/internal/wording/terminal"
 )
 
 // These are the exit codes for a failed load test and for an invalid command line.

@@ -15,7 +15,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"smppbridge/bridge/provider/sim/tencentsim"
-	"smppbridge/cmd/internal/terminal"
+	"smppbridge/cmd/internal/wording/terminal"
 )
 
 func main() {

@@ -4,7 +4,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"smppbridge/cmd/internal/runas"
+	"smppbridge/cmd/internal/host/runas"
 	"smppbridge/configs/shell"
 )
 

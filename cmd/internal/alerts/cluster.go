@@ -178,7 +178,7 @@ var clusterAlerts = []*Alert{{
 	},
 }}
 
-// memberUnfit returns the condition for a mistake in one member's setup. Package fitness measures it.
+// memberUnfit returns the condition for a mistake in one member's setup. Package membercheck measures it.
 func memberUnfit(reason, next string) *Condition {
 	return &Condition{Variant: reason, Separate: true, Value: gauge("member_unfit", with("reason", reason)), Next: next}
 }

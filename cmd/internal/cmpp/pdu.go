@@ -2,7 +2,7 @@
 //
 // A PDU has a header of 12 octets and fields of fixed width. Some widths depend on the version.
 // Each type lists its fields once, in a method that both encodes and decodes them. The daemon's
-// package cmpplayer translates these PDUs to SMPP.
+// package cmppadapter translates these PDUs to SMPP.
 package cmpp
 
 import (

@@ -17,7 +17,7 @@ import (
 	"testing"
 	"time"
 
-	"smppbridge/cmd/internal/daemontest"
+	"smppbridge/cmd/internal/e2e/daemontest"
 )
 
 func TestBackupKeepsSixSnapshotsAndAllOtherFiles(t *testing.T) {

@@ -10,7 +10,7 @@ import (
 	"syscall"
 	"testing"
 
-	"smppbridge/cmd/internal/daemontest"
+	"smppbridge/cmd/internal/e2e/daemontest"
 )
 
 // testCommand returns "recover --test", and later checks that it has left no temporary file.

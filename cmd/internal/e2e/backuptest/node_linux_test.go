@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"smppbridge/cmd/internal/adminapi"
-	"smppbridge/cmd/internal/backupdir"
-	"smppbridge/cmd/internal/daemontest"
+	"smppbridge/cmd/internal/e2e/daemontest"
+	"smppbridge/cmd/internal/host/backupdir"
 )
 
 const (

@@ -17,9 +17,9 @@ import (
 	"golang.org/x/text/encoding/simplifiedchinese"
 
 	"smppbridge/cmd/internal/adminapi"
-	"smppbridge/cmd/internal/daemontest"
+	"smppbridge/cmd/internal/e2e/daemontest"
 	"smppbridge/cmd/internal/onboard/textgen"
-	"smppbridge/cmd/internal/spreadsheet"
+	"smppbridge/cmd/internal/sheet/spreadsheet"
 	"smppbridge/smpp"
 )
 

@@ -10,7 +10,7 @@ import (
 
 	"smppbridge/bridge/feature/billing"
 	"smppbridge/bridge/journal"
-	"smppbridge/cmd/internal/daemontest"
+	"smppbridge/cmd/internal/e2e/daemontest"
 	"smppbridge/configs"
 	"smppbridge/store"
 )

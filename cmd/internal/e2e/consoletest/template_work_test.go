@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"smppbridge/cmd/internal/daemontest"
+	"smppbridge/cmd/internal/e2e/daemontest"
 )
 
 func TestReplacingATemplate(t *testing.T) {

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"smppbridge/bridge/provider/aliyun"
-	"smppbridge/cmd/internal/daemontest"
+	"smppbridge/cmd/internal/e2e/daemontest"
 	"smppbridge/cmd/internal/onboard/textgen"
 	"smppbridge/smpp"
 	"smppbridge/smpp/smpptest"

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"smppbridge/cmd/internal/daemontest"
+	"smppbridge/cmd/internal/e2e/daemontest"
 	"smppbridge/smpp"
 )
 

@@ -26,7 +26,7 @@ import (
 	"github.com/alexedwards/argon2id"
 
 	"smppbridge/bridge/provider/sim/aliyunsim"
-	"smppbridge/cmd/internal/daemontest"
+	"smppbridge/cmd/internal/e2e/daemontest"
 )
 
 const password = daemontest.Password

@@ -15,7 +15,7 @@ import (
 	"strings"
 	"time"
 
-	"smppbridge/cmd/internal/daemontest"
+	"smppbridge/cmd/internal/e2e/daemontest"
 )
 
 // `smppbridged dev` has an account with these credentials. The account may send any text.

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"smppbridge/cmd/internal/daemontest"
+	"smppbridge/cmd/internal/e2e/daemontest"
 )
 
 func readFile(t *testing.T, name string) string {

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"smppbridge/cmd/internal/daemontest"
+	"smppbridge/cmd/internal/e2e/daemontest"
 )
 
 const (

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"smppbridge/cmd/internal/daemontest"
+	"smppbridge/cmd/internal/e2e/daemontest"
 )
 
 // doctor returns the findings without the checks of the network. Its exit code depends on the machine.

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"smppbridge/bridge/provider/sim/aliyunsim"
-	"smppbridge/cmd/internal/daemontest"
+	"smppbridge/cmd/internal/e2e/daemontest"
 )
 
 // These are the node's files. The class waits only briefly for the provider to list a lost call.

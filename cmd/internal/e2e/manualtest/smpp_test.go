@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"smppbridge/cmd/internal/daemontest"
+	"smppbridge/cmd/internal/e2e/daemontest"
 	"smppbridge/smpp"
 )
 

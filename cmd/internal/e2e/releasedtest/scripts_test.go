@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"smppbridge/bridge/provider/sim/aliyunsim"
-	"smppbridge/cmd/internal/daemontest"
+	"smppbridge/cmd/internal/e2e/daemontest"
 )
 
 var showCommands = flag.Bool("commands", false, "print the exit code and the standard error of each command of the scripts")

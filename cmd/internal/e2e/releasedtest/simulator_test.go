@@ -12,7 +12,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"smppbridge/bridge/provider/sim/aliyunsim"
-	"smppbridge/cmd/internal/daemontest"
+	"smppbridge/cmd/internal/e2e/daemontest"
 )
 
 const simKey = "sim-key"

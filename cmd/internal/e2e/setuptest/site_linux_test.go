@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"smppbridge/bridge/provider/sim/aliyunsim"
-	"smppbridge/cmd/internal/daemontest"
+	"smppbridge/cmd/internal/e2e/daemontest"
 )
 
 var bin = flag.String("bin", "", "folder with the built programs; run.sh must start the tests")

@@ -16,7 +16,7 @@ import (
 	"github.com/xuri/excelize/v2"
 	"golang.org/x/text/encoding/simplifiedchinese"
 
-	"smppbridge/cmd/internal/daemontest"
+	"smppbridge/cmd/internal/e2e/daemontest"
 	"smppbridge/cmd/internal/onboard/textgen"
 	"smppbridge/smpp"
 	"smppbridge/smpp/smpptest"

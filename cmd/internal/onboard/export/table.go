@@ -8,7 +8,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"smppbridge/cmd/internal/spreadsheet"
+	"smppbridge/cmd/internal/sheet/spreadsheet"
 	"smppbridge/configs/i18n"
 	"smppbridge/configs/textfile"
 )

@@ -6,7 +6,7 @@ import (
 	"iter"
 	"slices"
 
-	"smppbridge/cmd/internal/xlsx"
+	"smppbridge/cmd/internal/sheet/xlsx"
 	"smppbridge/configs/i18n"
 )
 

@@ -11,7 +11,7 @@ import (
 
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/wording"
-	"smppbridge/cmd/smppbridged/internal/drain"
+	"smppbridge/cmd/smppbridged/internal/process/drain"
 	"smppbridge/store"
 )
 

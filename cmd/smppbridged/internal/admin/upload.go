@@ -11,8 +11,8 @@ import (
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/onboard/export"
 	"smppbridge/cmd/internal/wording"
-	"smppbridge/cmd/smppbridged/internal/httpserver"
-	"smppbridge/cmd/smppbridged/internal/upload"
+	"smppbridge/cmd/smppbridged/internal/listen/httpserver"
+	"smppbridge/cmd/smppbridged/internal/onboard/upload"
 )
 
 func (s *Server) putUpload(r request, _ empty) (out adminapi.Upload, err error) {

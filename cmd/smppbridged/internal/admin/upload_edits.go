@@ -7,7 +7,7 @@ import (
 	"smppbridge/bridge"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/wording"
-	"smppbridge/cmd/smppbridged/internal/upload"
+	"smppbridge/cmd/smppbridged/internal/onboard/upload"
 )
 
 // maxDraftEdits limits the edits of one upload or sample, because each node holds them in memory.

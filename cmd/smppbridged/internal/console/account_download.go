@@ -9,7 +9,7 @@ import (
 	"smppbridge/bridge/provider"
 	"smppbridge/cmd/internal/onboard/check"
 	"smppbridge/cmd/internal/onboard/drafts"
-	"smppbridge/cmd/internal/spreadsheet"
+	"smppbridge/cmd/internal/sheet/spreadsheet"
 	"smppbridge/configs/shell"
 )
 

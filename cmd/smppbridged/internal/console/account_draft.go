@@ -7,12 +7,12 @@ import (
 
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/onboard/infer"
-	"smppbridge/cmd/smppbridged/internal/missing"
+	"smppbridge/cmd/smppbridged/internal/onboard/coverage"
 )
 
 // An editorForm turns a draft's fixed text into variables, and back.
 type editorForm struct {
-	*missing.Editing
+	*coverage.Editing
 	URL       string
 	Collected bool
 	Variables []string  // those that can become fixed text
@@ -99,7 +99,7 @@ func planEdit(r *request, key string) (places []adminapi.DraftPlace, _ error) {
 }
 
 // findEditing drafts the texts again, because no draft is stored.
-func findEditing(r *request, key string) (*missing.Editing, error) {
+func findEditing(r *request, key string) (*coverage.Editing, error) {
 	v, err := readTexts(r, "")
 	if err != nil {
 		return nil, err

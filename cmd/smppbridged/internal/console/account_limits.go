@@ -5,7 +5,7 @@ import (
 	"smppbridge/bridge/journal"
 	"smppbridge/bridge/observe/accounts"
 	"smppbridge/bridge/observe/refusal"
-	"smppbridge/cmd/internal/refusals"
+	"smppbridge/cmd/internal/adminapi/refusals"
 	"smppbridge/cmd/internal/wording"
 )
 

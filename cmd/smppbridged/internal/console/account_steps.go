@@ -10,7 +10,7 @@ import (
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/policytext"
 	"smppbridge/cmd/internal/wording"
-	"smppbridge/cmd/smppbridged/internal/missing"
+	"smppbridge/cmd/smppbridged/internal/onboard/coverage"
 )
 
 // These are the five steps of moving a system.
@@ -117,7 +117,7 @@ func (v *textsView) hadTemplatesAtUpload(r *request) bool {
 	for _, t := range doc.Templates {
 		had[t.Code] = len(account.Templates) == 0 || slices.Contains(account.Templates, t.Code)
 	}
-	return !slices.ContainsFunc(v.Added, func(a missing.Added) bool { return !had[a.Template.Code] })
+	return !slices.ContainsFunc(v.Added, func(a coverage.Added) bool { return !had[a.Template.Code] })
 }
 
 func (v *textsView) caveats(r *request) (notes []string) {
@@ -172,7 +172,7 @@ func newProgress(r *request, v *textsView, c circumstances) progress {
 
 // unsent returns the number of texts that would surely not arrive.
 func (v *answerView) unsent() int {
-	return v.Texts - v.Counts[missing.Sent] - v.Counts[missing.Fallback] - v.Counts[missing.Unsure]
+	return v.Texts - v.Counts[coverage.Sent] - v.Counts[coverage.Fallback] - v.Counts[coverage.Unsure]
 }
 
 // nextAction chooses the first case that applies. Kept texts come early, because people wait for them.
@@ -214,9 +214,9 @@ func (v *textsView) nextAction(c circumstances) nextAction {
 		return nextAction{Name: "wait", Step: stepFile, Count: len(waiting)}
 	case v.Upload.Shown && !c.Checked:
 		return nextAction{Name: "check", Step: stepCheck, URL: "#upload"}
-	case v.Counts[missing.Unsure] > 0:
-		return nextAction{"unsure", stepSwitch, v.Counts[missing.Unsure], v.firstRow(isUnsure)}
-	case v.unsent() > 0 && v.Counts[missing.Impossible] == 0 && len(v.Left) > 0:
+	case v.Counts[coverage.Unsure] > 0:
+		return nextAction{"unsure", stepSwitch, v.Counts[coverage.Unsure], v.firstRow(isUnsure)}
+	case v.unsent() > 0 && v.Counts[coverage.Impossible] == 0 && len(v.Left) > 0:
 		return nextAction{"left", stepSwitch, v.unsent(), "#rest"}
 	case v.unsent() > 0:
 		return nextAction{"left", stepSwitch, v.unsent(), v.firstRow(isImpossible)}
@@ -224,7 +224,7 @@ func (v *textsView) nextAction(c circumstances) nextAction {
 		return nextAction{Name: "watch", Step: stepSwitch, URL: v.URL + v.Query}
 	case v.Changed > 0:
 		return nextAction{"changed", stepSwitch, v.Changed, v.firstRow(addedChanged)}
-	case v.Estimated || v.Counts[missing.Sent] < v.Texts || len(c.Doubts)+len(c.Caveats) > 0:
+	case v.Estimated || v.Counts[coverage.Sent] < v.Texts || len(c.Doubts)+len(c.Caveats) > 0:
 		return nextAction{Name: "decide", Step: stepSwitch, URL: "#switch"}
 	}
 	return nextAction{Name: "switch", Step: stepSwitch, URL: "#switch"}
@@ -247,7 +247,7 @@ func (v *textsView) verdict(r *request, next nextAction) verdict {
 		}
 		return a
 	}
-	share := formatPercent(v.percent(v.Counts[missing.Sent] + v.Counts[missing.Fallback]))
+	share := formatPercent(v.percent(v.Counts[coverage.Sent] + v.Counts[coverage.Fallback]))
 	switch {
 	case v.Texts == 0 && next.Name == "kept":
 		return say(stateReady, "kept", next.Count)
@@ -261,16 +261,16 @@ func (v *textsView) verdict(r *request, next nextAction) verdict {
 		return say(stateNeedsYou, "sample_unsent", v.unsent())
 	case v.unsent() == v.Texts:
 		return say(stateNeedsYou, "none")
-	case v.Counts[missing.Waiting]+v.Counts[missing.Blocked] > 0:
+	case v.Counts[coverage.Waiting]+v.Counts[coverage.Blocked] > 0:
 		return say(stateNeedsYou, "not_ready", share)
 	case v.unsent() > 0:
 		return say(stateNeedsYou, "some_left", v.unsent(), share)
-	case v.Counts[missing.Unsure] > 0:
-		return say(stateNeedsYou, "unsure", v.Counts[missing.Unsure])
+	case v.Counts[coverage.Unsure] > 0:
+		return say(stateNeedsYou, "unsure", v.Counts[coverage.Unsure])
 	case v.Changed > 0:
 		return say(stateNeedsYou, "changed", v.Changed)
-	case v.Counts[missing.Fallback] > 0:
-		return say(stateNeedsYou, "fallback", v.Counts[missing.Fallback])
+	case v.Counts[coverage.Fallback] > 0:
+		return say(stateNeedsYou, "fallback", v.Counts[coverage.Fallback])
 	case v.ShowsSample:
 		return say(stateFine, "sample_complete")
 	case next.Name == "switch":

@@ -10,7 +10,7 @@ import (
 	"smppbridge/cluster/gather"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/policytext"
-	"smppbridge/cmd/smppbridged/internal/missing"
+	"smppbridge/cmd/smppbridged/internal/onboard/coverage"
 	"smppbridge/configs"
 )
 
@@ -131,20 +131,20 @@ func (v *textsView) judge(r *request, doc *configs.Policy, account *configs.Acco
 	return nil
 }
 
-func (v *textsView) find(r *request, doc *configs.Policy, download string) (none missing.Report, _ error) {
+func (v *textsView) find(r *request, doc *configs.Policy, download string) (none coverage.Report, _ error) {
 	catalogs, err := adminapi.GetCatalog.Call(r.Context(), r, adminapi.Empty{}, nil)
 	if err != nil {
 		return none, err
 	}
 	if !v.ShowsSample {
-		return missing.Find(doc, v.Account, catalogs.Accounts, v.Upload.Texts, v.Upload.Counts, v.Upload.Edits...)
+		return coverage.Find(doc, v.Account, catalogs.Accounts, v.Upload.Texts, v.Upload.Counts, v.Upload.Edits...)
 	}
 	sample, err := adminapi.ListUnmatchedTexts.Call(r.Context(), r, adminapi.Empty{}, url.Values{"account": {v.Account}, "download": {download}})
 	if err != nil {
 		return none, err
 	}
 	v.Unanswered = sample.Unanswered
-	return missing.FindCollected(doc, v.Account, catalogs.Accounts, sample)
+	return coverage.FindCollected(doc, v.Account, catalogs.Accounts, sample)
 }
 
 // collectTexts begins or ends the collecting.

@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"smppbridge/cmd/internal/adminapi"
-	"smppbridge/cmd/internal/humantime"
 	"smppbridge/cmd/internal/wording"
+	"smppbridge/cmd/internal/wording/humantime"
 )
 
 const (

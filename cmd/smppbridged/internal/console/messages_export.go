@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"smppbridge/bridge/journal"
-	"smppbridge/cmd/internal/spreadsheet"
+	"smppbridge/cmd/internal/sheet/spreadsheet"
 	"smppbridge/cmd/internal/wording"
 )
 

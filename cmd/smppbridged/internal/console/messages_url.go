@@ -10,8 +10,8 @@ import (
 
 	"smppbridge/bridge/journal"
 	"smppbridge/cmd/internal/adminapi"
-	"smppbridge/cmd/internal/humantime"
 	"smppbridge/cmd/internal/wording"
+	"smppbridge/cmd/internal/wording/humantime"
 	"smppbridge/configs"
 )
 

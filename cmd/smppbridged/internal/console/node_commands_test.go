@@ -9,8 +9,8 @@ import (
 	"testing"
 
 	"smppbridge/cmd/internal/adminapi"
-	"smppbridge/cmd/internal/runas"
-	"smppbridge/cmd/smppbridged/internal/access"
+	"smppbridge/cmd/internal/host/runas"
+	"smppbridge/cmd/smppbridged/internal/admin/access"
 )
 
 func requestOnNode(t *testing.T, configFile string) *request {

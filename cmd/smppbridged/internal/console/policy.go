@@ -13,7 +13,7 @@ import (
 	"smppbridge/cmd/internal/policytext"
 	"smppbridge/cmd/internal/wording"
 	"smppbridge/cmd/smppbridged/internal/policychange"
-	"smppbridge/cmd/smppbridged/internal/trial"
+	"smppbridge/cmd/smppbridged/internal/policychange/trial"
 	"smppbridge/configs"
 	"smppbridge/store"
 )

@@ -11,7 +11,7 @@ import (
 
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/wording"
-	"smppbridge/cmd/smppbridged/internal/access"
+	"smppbridge/cmd/smppbridged/internal/admin/access"
 )
 
 // Pages refresh themselves at one of these intervals. The same values limit the age of cached

@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"smppbridge/cmd/internal/adminapi"
-	"smppbridge/cmd/smppbridged/internal/access"
+	"smppbridge/cmd/smppbridged/internal/admin/access"
 )
 
 func TestSharedQueriesRespectRoles(t *testing.T) {

@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/onboard/templatecheck"
 	"smppbridge/cmd/internal/policytext"
-	"smppbridge/cmd/internal/templatecheck"
 )
 
 // variablesURL returns the page of a template's variables. The account, which may be empty, is the

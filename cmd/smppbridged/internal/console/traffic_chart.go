@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"smppbridge/bridge/journal"
-	"smppbridge/cmd/internal/refusals"
+	"smppbridge/cmd/internal/adminapi/refusals"
 	"smppbridge/cmd/internal/wording"
 )
 

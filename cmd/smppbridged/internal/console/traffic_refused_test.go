@@ -17,7 +17,7 @@ import (
 	"smppbridge/bridge/state/statetest"
 	"smppbridge/cluster/gather"
 	"smppbridge/cmd/internal/adminapi"
-	"smppbridge/cmd/internal/refusals"
+	"smppbridge/cmd/internal/adminapi/refusals"
 	"smppbridge/cmd/internal/wording"
 	"smppbridge/configs"
 	"smppbridge/store"

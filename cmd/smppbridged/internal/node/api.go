@@ -11,10 +11,10 @@ import (
 	"smppbridge/bridge"
 	"smppbridge/bridge/httpapi"
 	"smppbridge/bridge/observe/refusal"
-	"smppbridge/cmd/internal/nodefiles"
+	"smppbridge/cmd/internal/host/nodefiles"
 	"smppbridge/cmd/manual"
-	"smppbridge/cmd/smppbridged/internal/drain"
-	"smppbridge/cmd/smppbridged/internal/httpserver"
+	"smppbridge/cmd/smppbridged/internal/listen/httpserver"
+	"smppbridge/cmd/smppbridged/internal/process/drain"
 	"smppbridge/configs/certs"
 )
 

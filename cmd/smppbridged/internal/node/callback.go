@@ -14,7 +14,7 @@ import (
 	"smppbridge/bridge/provider"
 	"smppbridge/bridge/provider/aliyun"
 	"smppbridge/bridge/provider/spool"
-	"smppbridge/cmd/smppbridged/internal/service"
+	"smppbridge/cmd/smppbridged/internal/process/service"
 	"smppbridge/configs"
 )
 

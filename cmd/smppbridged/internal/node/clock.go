@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"smppbridge/cluster"
-	"smppbridge/cmd/internal/ntp"
+	"smppbridge/cmd/internal/host/ntp"
 )
 
 // clockOffsetVariable names an environment variable that holds a duration. The duration is

@@ -7,8 +7,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"smppbridge/cluster"
-	"smppbridge/cmd/internal/nodefiles"
-	"smppbridge/cmd/smppbridged/internal/service"
+	"smppbridge/cmd/internal/host/nodefiles"
+	"smppbridge/cmd/smppbridged/internal/process/service"
 )
 
 // clusterTLS loads the certificates of the cluster port, if TLS is configured. It then watches

@@ -6,7 +6,7 @@ import (
 
 	"smppbridge/bridge"
 	"smppbridge/cmd/internal/cmpp"
-	"smppbridge/cmd/smppbridged/internal/cmpplayer"
+	"smppbridge/cmd/smppbridged/internal/listen/cmppadapter"
 	"smppbridge/configs"
 	"smppbridge/smpp"
 )
@@ -19,11 +19,11 @@ func (n *Node) listenCMPP(proxy smpp.Proxies) (net.Listener, error) {
 	}
 	n.CMPPAddr = l.Addr()
 	l = smpp.NewListener(l, smpp.Transport{Proxy: proxy})
-	return cmpplayer.NewListener(n.watchPort(l, "cmpp.listen", nil), n.cmppAccount), nil
+	return cmppadapter.NewListener(n.watchPort(l, "cmpp.listen", nil), n.cmppAccount), nil
 }
 
-func (n *Node) cmppAccount(systemID string) cmpplayer.Account {
-	settings := cmpplayer.Account{BindType: smpp.Transceiver, Zone: configs.ChinaTime}
+func (n *Node) cmppAccount(systemID string) cmppadapter.Account {
+	settings := cmppadapter.Account{BindType: smpp.Transceiver, Zone: configs.ChinaTime}
 	a := bridge.CMPPAccount(n.Bridge, systemID)
 	if a == nil { // The bridge refuses the login.
 		return settings

@@ -5,7 +5,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"smppbridge/cmd/smppbridged/internal/service"
+	"smppbridge/cmd/smppbridged/internal/process/service"
 )
 
 // startCredentials refreshes temporary cloud credentials in the background. It does not wait

@@ -6,7 +6,7 @@ import (
 	"net/netip"
 
 	"smppbridge/bridge"
-	"smppbridge/cmd/smppbridged/internal/handshake"
+	"smppbridge/cmd/smppbridged/internal/listen/handshake"
 )
 
 // watchPort logs the failed TLS handshakes on a port. It adds TLS unless config is nil.

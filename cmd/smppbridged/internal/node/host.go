@@ -14,7 +14,7 @@ import (
 	"smppbridge/bridge"
 	"smppbridge/cluster"
 	"smppbridge/cmd/internal/adminapi"
-	"smppbridge/cmd/smppbridged/internal/access"
+	"smppbridge/cmd/smppbridged/internal/admin/access"
 	"smppbridge/store"
 )
 

@@ -4,7 +4,7 @@ import (
 	"context"
 	"errors"
 
-	"smppbridge/cmd/smppbridged/internal/service"
+	"smppbridge/cmd/smppbridged/internal/process/service"
 	"smppbridge/store"
 )
 

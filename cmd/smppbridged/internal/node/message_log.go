@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"smppbridge/bridge/observe/messagelog"
-	"smppbridge/cmd/smppbridged/internal/service"
+	"smppbridge/cmd/smppbridged/internal/process/service"
 	"smppbridge/store"
 )
 

@@ -2,7 +2,7 @@ package node
 
 import (
 	"smppbridge/bridge/observe/tracing"
-	"smppbridge/cmd/smppbridged/internal/service"
+	"smppbridge/cmd/smppbridged/internal/process/service"
 	"smppbridge/store"
 )
 

@@ -6,7 +6,7 @@ import (
 
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/smppbridged/internal/policychange"
-	"smppbridge/cmd/smppbridged/internal/trial"
+	"smppbridge/cmd/smppbridged/internal/policychange/trial"
 	"smppbridge/store"
 )
 

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"smppbridge/bridge/provider/aliyun"
-	"smppbridge/cmd/internal/nodefiles"
+	"smppbridge/cmd/internal/host/nodefiles"
 	"smppbridge/configs"
 )
 

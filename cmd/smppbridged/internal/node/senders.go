@@ -11,7 +11,7 @@ import (
 	"smppbridge/bridge/provider/kinds"
 	"smppbridge/bridge/provider/tencent"
 	"smppbridge/bridge/provider/upstream"
-	"smppbridge/cmd/internal/nodefiles"
+	"smppbridge/cmd/internal/host/nodefiles"
 	"smppbridge/configs"
 	"smppbridge/smpp"
 )

@@ -13,7 +13,7 @@ import (
 	"smppbridge/cluster"
 	"smppbridge/cluster/testdata/faketime"
 	"smppbridge/cluster/testdata/memnet"
-	"smppbridge/cmd/internal/daemontest"
+	"smppbridge/cmd/internal/e2e/daemontest"
 	"smppbridge/configs"
 )
 

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"smppbridge/cmd/internal/adminapi"
-	"smppbridge/cmd/internal/daemontest"
+	"smppbridge/cmd/internal/e2e/daemontest"
 )
 
 // BuildDaemon returns the path of the program. It leaves all tests but one to LONG=1.

@@ -17,7 +17,7 @@ import (
 
 	"smppbridge/bridge/provider/sim/aliyunsim"
 	"smppbridge/bridge/provider/upstream"
-	"smppbridge/cmd/internal/nodefiles"
+	"smppbridge/cmd/internal/host/nodefiles"
 	"smppbridge/cmd/smppbridged/internal/node"
 	"smppbridge/configs"
 	"smppbridge/smpp"

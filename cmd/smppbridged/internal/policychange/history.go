@@ -12,7 +12,7 @@ import (
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/policytext"
 	"smppbridge/cmd/internal/wording"
-	"smppbridge/cmd/smppbridged/internal/access"
+	"smppbridge/cmd/smppbridged/internal/admin/access"
 	"smppbridge/store"
 )
 

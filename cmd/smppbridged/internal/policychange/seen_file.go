@@ -5,7 +5,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"smppbridge/cmd/internal/nodefiles"
+	"smppbridge/cmd/internal/host/nodefiles"
 	"smppbridge/store"
 )
 

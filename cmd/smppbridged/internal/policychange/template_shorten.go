@@ -7,8 +7,8 @@ import (
 	"slices"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/onboard/templatecheck"
 	"smppbridge/cmd/internal/policytext"
-	"smppbridge/cmd/internal/templatecheck"
 )
 
 // SetShorten switches the setting "shorten" of a template's variables. The policy's own checks

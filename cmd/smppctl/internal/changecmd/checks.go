@@ -15,8 +15,8 @@ import (
 	"syscall"
 
 	"smppbridge/cmd/internal/adminapi"
-	"smppbridge/cmd/internal/runas"
-	"smppbridge/cmd/internal/unit"
+	"smppbridge/cmd/internal/host/runas"
+	"smppbridge/cmd/internal/host/unit"
 	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/cmd/smppctl/internal/doctor"
 	"smppbridge/cmd/smppctl/internal/setup"

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"smppbridge/bridge/provider/aliyun"
-	"smppbridge/cmd/internal/accounterror"
+	"smppbridge/cmd/internal/wording/accounterror"
 )
 
 // An apiClock signs queries with the API's time, as a node with a wrong clock does. The API checks the

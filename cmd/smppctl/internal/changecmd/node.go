@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"smppbridge/cmd/internal/adminapi"
-	"smppbridge/cmd/internal/runas"
-	"smppbridge/cmd/internal/unit"
+	"smppbridge/cmd/internal/host/runas"
+	"smppbridge/cmd/internal/host/unit"
 	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/cmd/smppctl/internal/nodeprocess"
 	"smppbridge/cmd/smppctl/internal/setup"

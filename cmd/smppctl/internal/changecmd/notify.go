@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"smppbridge/cmd/internal/adminapi"
-	"smppbridge/cmd/internal/nodefiles"
+	"smppbridge/cmd/internal/host/nodefiles"
 	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/configs"
 	"smppbridge/configs/credfile"

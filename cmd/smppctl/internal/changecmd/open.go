@@ -6,7 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"smppbridge/cmd/internal/nodefiles"
+	"smppbridge/cmd/internal/host/nodefiles"
 	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/cmd/smppctl/internal/doctor"
 	"smppbridge/cmd/smppctl/internal/setup"

@@ -8,8 +8,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"smppbridge/cmd/internal/terminal"
 	"smppbridge/cmd/internal/wording"
+	"smppbridge/cmd/internal/wording/terminal"
 	"smppbridge/configs"
 )
 

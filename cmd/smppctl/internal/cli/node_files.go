@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 
 	"smppbridge/cmd/internal/adminapi"
-	"smppbridge/cmd/internal/runas"
+	"smppbridge/cmd/internal/host/runas"
 	"smppbridge/configs/shell"
 )
 

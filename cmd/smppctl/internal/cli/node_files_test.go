@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"smppbridge/cmd/internal/adminapi"
-	"smppbridge/cmd/internal/runas"
+	"smppbridge/cmd/internal/host/runas"
 )
 
 func TestDefaultConfigIsThatOfTheLinkedNode(t *testing.T) {

@@ -8,7 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"smppbridge/cmd/internal/terminal"
+	"smppbridge/cmd/internal/wording/terminal"
 )
 
 // escapeOutput escapes control characters in all output of cmd. The output contains untrusted

@@ -12,7 +12,7 @@ import (
 	"github.com/spf13/cobra"
 	"golang.org/x/term"
 
-	"smppbridge/cmd/internal/terminal"
+	"smppbridge/cmd/internal/wording/terminal"
 	"smppbridge/configs/credfile"
 	"smppbridge/configs/i18n"
 	"smppbridge/configs/textfile"

@@ -13,7 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"smppbridge/cmd/internal/adminapi"
-	"smppbridge/cmd/internal/daemontest"
+	"smppbridge/cmd/internal/e2e/daemontest"
 )
 
 func TestTerminalAdvisesSudoIfItAvoidsTheLogin(t *testing.T) {

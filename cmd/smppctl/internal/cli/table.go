@@ -9,8 +9,8 @@ import (
 	"slices"
 	"strings"
 
-	"smppbridge/cmd/internal/terminal"
 	"smppbridge/cmd/internal/wording"
+	"smppbridge/cmd/internal/wording/terminal"
 )
 
 const (

@@ -9,8 +9,8 @@ import (
 	"github.com/spf13/cobra"
 	"golang.org/x/term"
 
-	"smppbridge/cmd/internal/terminal"
 	"smppbridge/cmd/internal/wording"
+	"smppbridge/cmd/internal/wording/terminal"
 )
 
 // StyleFlags holds the flags --text and --json, which select the output format.

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"smppbridge/cmd/internal/terminal"
+	"smppbridge/cmd/internal/wording/terminal"
 )
 
 const (

@@ -16,7 +16,7 @@ import (
 
 	"smppbridge/bridge/state"
 	"smppbridge/cmd/internal/adminapi"
-	"smppbridge/cmd/internal/nodefiles"
+	"smppbridge/cmd/internal/host/nodefiles"
 	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/cmd/smppctl/internal/enroll"
 	"smppbridge/cmd/smppctl/internal/setup"

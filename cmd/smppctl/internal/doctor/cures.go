@@ -8,8 +8,8 @@ import (
 
 	"smppbridge/bridge/provider/aliyun"
 	"smppbridge/bridge/provider/httpcall"
-	"smppbridge/cmd/internal/accounterror"
-	"smppbridge/cmd/internal/nodefiles"
+	"smppbridge/cmd/internal/host/nodefiles"
+	"smppbridge/cmd/internal/wording/accounterror"
 	"smppbridge/configs"
 )
 

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"smppbridge/cmd/internal/nodefiles"
+	"smppbridge/cmd/internal/host/nodefiles"
 	"smppbridge/cmd/internal/wording"
 	"smppbridge/configs"
 )

@@ -12,9 +12,9 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"smppbridge/cmd/internal/nodefiles"
-	"smppbridge/cmd/internal/runas"
-	"smppbridge/cmd/internal/unit"
+	"smppbridge/cmd/internal/host/nodefiles"
+	"smppbridge/cmd/internal/host/runas"
+	"smppbridge/cmd/internal/host/unit"
 	"smppbridge/configs"
 	"smppbridge/configs/shell"
 )

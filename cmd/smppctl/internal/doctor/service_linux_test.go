@@ -10,8 +10,8 @@ import (
 	"strings"
 	"testing"
 
-	"smppbridge/cmd/internal/runas"
-	"smppbridge/cmd/internal/unit"
+	"smppbridge/cmd/internal/host/runas"
+	"smppbridge/cmd/internal/host/unit"
 	"smppbridge/configs"
 	"smppbridge/configs/credfile"
 )

@@ -13,9 +13,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"smppbridge/cmd/internal/adminapi"
-	"smppbridge/cmd/internal/humantime"
-	"smppbridge/cmd/internal/spreadsheet"
+	"smppbridge/cmd/internal/sheet/spreadsheet"
 	"smppbridge/cmd/internal/wording"
+	"smppbridge/cmd/internal/wording/humantime"
 	"smppbridge/cmd/smppctl/internal/cli"
 )
 

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"smppbridge/cmd/internal/xlsx"
+	"smppbridge/cmd/internal/sheet/xlsx"
 	"smppbridge/configs/testdata/memtest"
 )
 

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"smppbridge/cmd/internal/spreadsheet"
-	"smppbridge/cmd/internal/xlsx"
+	"smppbridge/cmd/internal/sheet/spreadsheet"
+	"smppbridge/cmd/internal/sheet/xlsx"
 	"smppbridge/configs/i18n"
 	"smppbridge/configs/textfile"
 )

@@ -8,8 +8,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"smppbridge/cmd/internal/runas"
-	"smppbridge/cmd/internal/unit"
+	"smppbridge/cmd/internal/host/runas"
+	"smppbridge/cmd/internal/host/unit"
 	"smppbridge/cmd/smppctl/internal/doctor"
 )
 

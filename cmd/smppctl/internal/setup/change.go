@@ -12,9 +12,9 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"smppbridge/cmd/internal/nodefiles"
+	"smppbridge/cmd/internal/host/nodefiles"
+	"smppbridge/cmd/internal/host/unit"
 	"smppbridge/cmd/internal/policytext"
-	"smppbridge/cmd/internal/unit"
 	"smppbridge/configs"
 	"smppbridge/configs/credfile"
 	"smppbridge/configs/i18n"

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"smppbridge/cmd/internal/nodefiles"
+	"smppbridge/cmd/internal/host/nodefiles"
 )
 
 // These are the files of the admin listener's certificate.

@@ -13,7 +13,7 @@ import (
 	"strconv"
 	"strings"
 
-	"smppbridge/cmd/internal/nodefiles"
+	"smppbridge/cmd/internal/host/nodefiles"
 	"smppbridge/cmd/internal/policytext"
 	"smppbridge/configs"
 	"smppbridge/configs/certs"

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"smppbridge/cmd/internal/daemontest"
+	"smppbridge/cmd/internal/e2e/daemontest"
 	"smppbridge/cmd/smppctl/internal/assumptions"
 	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/cmd/smppctl/internal/doctor"

@@ -13,8 +13,8 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"smppbridge/cmd/internal/nodefiles"
-	"smppbridge/cmd/internal/unit"
+	"smppbridge/cmd/internal/host/nodefiles"
+	"smppbridge/cmd/internal/host/unit"
 	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/cmd/smppctl/internal/doctor"
 	"smppbridge/cmd/smppctl/internal/enroll"

@@ -15,7 +15,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"smppbridge/bridge/provider"
-	"smppbridge/cmd/internal/nodefiles"
+	"smppbridge/cmd/internal/host/nodefiles"
 	"smppbridge/cmd/internal/policytext"
 	"smppbridge/cmd/smppctl/internal/cli"
 	"smppbridge/cmd/smppctl/internal/setup"

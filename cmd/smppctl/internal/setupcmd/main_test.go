@@ -3,7 +3,7 @@ package setupcmd
 import (
 	"testing"
 
-	"smppbridge/cmd/internal/daemontest"
+	"smppbridge/cmd/internal/e2e/daemontest"
 )
 
 func TestMain(m *testing.M) {

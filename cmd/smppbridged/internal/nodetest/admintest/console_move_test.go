@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"smppbridge/cmd/internal/onboard/drafts"
-	"smppbridge/cmd/internal/spreadsheet"
+	"smppbridge/cmd/internal/sheet/spreadsheet"
 	. "smppbridge/cmd/smppbridged/internal/nodetest"
 	"smppbridge/smpp"
 )

@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"smppbridge/cmd/internal/adminapi"
-	"smppbridge/cmd/smppbridged/internal/httpserver"
+	"smppbridge/cmd/smppbridged/internal/listen/httpserver"
 	"smppbridge/cmd/smppbridged/internal/node"
 	. "smppbridge/cmd/smppbridged/internal/nodetest"
 )

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"smppbridge/bridge/provider/sim/aliyunsim"
-	"smppbridge/cmd/internal/daemontest"
+	"smppbridge/cmd/internal/e2e/daemontest"
 	. "smppbridge/cmd/smppbridged/internal/nodetest"
 )
 

@@ -16,7 +16,7 @@ import (
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/smppbridged/internal/node"
 	. "smppbridge/cmd/smppbridged/internal/nodetest"
-	"smppbridge/cmd/smppbridged/internal/service"
+	"smppbridge/cmd/smppbridged/internal/process/service"
 	"smppbridge/configs"
 	"smppbridge/smpp"
 	"smppbridge/store"

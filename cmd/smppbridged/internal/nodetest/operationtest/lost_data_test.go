@@ -11,7 +11,7 @@ import (
 
 	"smppbridge/cmd/smppbridged/internal/node"
 	. "smppbridge/cmd/smppbridged/internal/nodetest"
-	"smppbridge/cmd/smppbridged/internal/service"
+	"smppbridge/cmd/smppbridged/internal/process/service"
 )
 
 func TestNodeThatHasLostItsDataWaits(t *testing.T) {

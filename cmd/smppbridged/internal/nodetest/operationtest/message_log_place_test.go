@@ -5,7 +5,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"smppbridge/cmd/internal/daemontest"
+	"smppbridge/cmd/internal/e2e/daemontest"
 	"smppbridge/cmd/smppbridged/internal/node"
 	. "smppbridge/cmd/smppbridged/internal/nodetest"
 	"smppbridge/smpp"

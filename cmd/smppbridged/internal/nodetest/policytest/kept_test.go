@@ -13,7 +13,7 @@ import (
 	"smppbridge/cmd/internal/cmpp"
 	"smppbridge/cmd/smppbridged/internal/node"
 	. "smppbridge/cmd/smppbridged/internal/nodetest"
-	"smppbridge/cmd/smppbridged/internal/service"
+	"smppbridge/cmd/smppbridged/internal/process/service"
 	"smppbridge/smpp"
 )
 

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"smppbridge/cmd/internal/daemontest"
+	"smppbridge/cmd/internal/e2e/daemontest"
 	. "smppbridge/cmd/smppbridged/internal/nodetest"
 )
 

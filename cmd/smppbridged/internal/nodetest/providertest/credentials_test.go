@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"smppbridge/bridge/provider/sim/aliyunsim"
-	"smppbridge/cmd/internal/nodefiles"
+	"smppbridge/cmd/internal/host/nodefiles"
 	"smppbridge/cmd/smppbridged/internal/node"
 	. "smppbridge/cmd/smppbridged/internal/nodetest"
 	"smppbridge/configs"

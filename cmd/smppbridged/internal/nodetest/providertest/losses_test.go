@@ -12,7 +12,7 @@ import (
 	"smppbridge/bridge/provider/sim/aliyunsim"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/alerts"
-	"smppbridge/cmd/internal/daemontest"
+	"smppbridge/cmd/internal/e2e/daemontest"
 	. "smppbridge/cmd/smppbridged/internal/nodetest"
 	"smppbridge/smpp"
 	"smppbridge/store"

@@ -12,7 +12,7 @@ import (
 
 	"smppbridge/bridge/provider/sim/aliyunsim"
 	"smppbridge/bridge/provider/sim/tencentsim"
-	"smppbridge/cmd/internal/nodefiles"
+	"smppbridge/cmd/internal/host/nodefiles"
 	"smppbridge/cmd/smppbridged/internal/node"
 	. "smppbridge/cmd/smppbridged/internal/nodetest"
 	"smppbridge/configs"

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"smppbridge/bridge/provider/sim/aliyunsim"
-	"smppbridge/cmd/internal/daemontest"
+	"smppbridge/cmd/internal/e2e/daemontest"
 	. "smppbridge/cmd/smppbridged/internal/nodetest"
 )
 

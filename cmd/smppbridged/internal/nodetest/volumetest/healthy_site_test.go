@@ -17,7 +17,7 @@ import (
 
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/alerts"
-	"smppbridge/cmd/internal/daemontest"
+	"smppbridge/cmd/internal/e2e/daemontest"
 	. "smppbridge/cmd/smppbridged/internal/nodetest"
 )
 

@@ -6,7 +6,7 @@ import (
 
 	"smppbridge/bridge/provider"
 	"smppbridge/bridge/provider/aliyun"
-	"smppbridge/cmd/internal/accounterror"
+	"smppbridge/cmd/internal/wording/accounterror"
 	"smppbridge/configs/i18n"
 )
 
