@@ -26,9 +26,10 @@ func TestEveryPackageIsListed(t *testing.T) {
 		top, rest, _ := strings.Cut(name, "/")
 		page, entry := "bridge/README.md", "`"+top+"`"
 		switch {
+		case strings.HasPrefix(name, "cmd/smppctl/internal/"):
+			page, entry = "cmd/smppctl/README.md", "`"+strings.TrimPrefix(name, "cmd/smppctl/internal/")+"`"
 		case top == "cmd":
-			parts := strings.Split(rest, "internal/")
-			page, entry = "cmd/README.md", "`"+parts[len(parts)-1]+"`"
+			page, entry = "cmd/README.md", "`"+path.Base(name)+"`"
 		case top == "bridge" && rest != "":
 			folder, _, _ := strings.Cut(rest, "/")
 			entry = "\n| `" + folder + "` |"
