@@ -47,6 +47,9 @@ func TestErrorsFollowTheLanguage(t *testing.T) {
 		out, _ = n.output("--lang en " + c.args)
 		wantParts(t, out, c.english)
 	}
+	if out, _ := n.tryOnTerminal("--lang en drain"); !strings.Contains(out, "smppctl: no other node") {
+		t.Errorf("drain = %q; want the reason without the HTTP status", out)
+	}
 }
 
 func TestResumeAllSaysIfNothingWasPaused(t *testing.T) {

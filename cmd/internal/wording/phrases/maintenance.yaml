@@ -1,5 +1,5 @@
 # smppctl drain and undrain.
-'%w; start or undrain another node first, or use --force': '%w；请先启动或恢复另一个节点，或加 --force 强制排空'
+'%s; start or undrain another node first, or use --force': '%s；请先启动或恢复另一个节点，或加 --force 强制排空'
 '%s is draining: %s': '%s 正在排空：%s'
 '%d SMPP and %d HTTP connections': '%d 个 SMPP 连接，%d 个 HTTP 连接'
 ', still the leader': '，仍是主节点'
