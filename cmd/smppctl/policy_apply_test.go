@@ -2,6 +2,7 @@ package main
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -50,5 +51,21 @@ func TestPolicyApply(t *testing.T) {
 		if exitCode(err) != tt.exit || !strings.Contains(fmt.Sprint(out, err), tt.want) {
 			t.Errorf("case %+v: wrong output or exit code: output = %q, error = %v", tt, out, err)
 		}
+	}
+}
+
+func TestPolicyApplyWithoutQuorumIsNotUncertain(t *testing.T) {
+	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		var req adminapi.PolicyRequest
+		if err := json.NewDecoder(r.Body).Decode(&req); err != nil || req.DryRun {
+			fmt.Fprint(w, `{"version":14,"diff":"+x\n"}`)
+			return
+		}
+		adminapi.WriteError(w, adminapi.NoQuorum(errors.New("no leader")))
+	}))
+	defer node.Close()
+	_, err := runCommand(t, "", "policy", "apply", "../../configs/policy.yaml", "--yes", "--lang", "zh", "--http", node.URL)
+	if text := fmt.Sprint(err); !strings.Contains(text, "未做任何修改") || strings.Contains(text, "policy history") {
+		t.Errorf("got %q, want only that nothing was changed", text)
 	}
 }

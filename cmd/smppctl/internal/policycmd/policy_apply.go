@@ -208,6 +208,7 @@ func (f *applyFlags) post(cmd *cobra.Command, req adminapi.PolicyRequest) (admin
 		if req.Base != nil && len(h.Versions) > 0 && h.Versions[0].Version != *req.Base {
 			err = errors.Join(ErrPolicyConflict, printPolicyHistory(cmd.OutOrStdout(), cli.TerminalLanguage(cmd), h, min(*req.Base, h.Versions[0].Version-1)))
 		}
+	case adminapi.ReasonOf(err).Cause == adminapi.CauseNoQuorum: // Nothing was attempted.
 	case err != nil && !req.DryRun:
 		err = i18n.Errorf(`%w; the policy may have been applied: see "smppctl policy history"`, err)
 	}
