@@ -350,6 +350,13 @@ func pass(d time.Duration) {
 	synctest.Wait()
 }
 
+// Pause pauses all sending, and lets the dispatcher finish its round. That round could otherwise still
+// send a message that is accepted in the same instant.
+func (r *rig) Pause() {
+	r.Bridge.Pause()
+	synctest.Wait()
+}
+
 // jump advances the bridge's clock in steps. After each step, the bridge gets time to do the
 // work that is now due. For long periods, jump is faster than pass, because pass runs every
 // timer tick.
