@@ -145,7 +145,7 @@ func StatusIn(err error) int {
 	return refusal.code
 }
 
-// IsBareRefusal reports whether err is a node's refusal to which nobody has added any text.
+// IsBareRefusal reports whether err is a node's refusal without advice from the client or text from a wrapping error.
 func IsBareRefusal(err error) bool {
 	refusal, ok := errors.AsType[statusError](err)
 	return ok && !refusal.hasAdvice && refusal.Error() == err.Error()

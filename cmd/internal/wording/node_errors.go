@@ -34,8 +34,8 @@ func (l *Language) causeText(cause string, args ...string) string {
 	return l.Text("api_error."+cause, values...)
 }
 
-// APIError returns the sentence for an error of the admin API. If the error has no arguments, its text
-// is the only one. An error without a known cause keeps its text, after the sentence of its status.
+// APIError returns the sentence for an error of the admin API. Without arguments, the sentence gets the
+// English error text as {1}. An unknown cause gives the sentence of the HTTP status, followed by that text.
 func (l *Language) APIError(status int, r adminapi.Reason) string {
 	isKnown := l.Word("api_error."+r.Cause, "") != ""
 	switch {
