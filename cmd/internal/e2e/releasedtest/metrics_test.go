@@ -16,7 +16,7 @@ var (
 )
 
 // removedMetrics lists the metrics of the newest release whose removal upgrade.md announces.
-var removedMetrics = []string{"smppbridge_admin_open"}
+var removedMetrics []string
 
 // scraped maps the name of each metric to its type and the names of its labels.
 type scraped map[string]map[string]bool
