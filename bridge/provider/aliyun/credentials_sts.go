@@ -7,7 +7,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"log/slog"
 	"net"
 	"net/http"
@@ -264,9 +263,9 @@ func readToken(path string) (string, error) {
 		return "", credfile.WithoutPath(err)
 	}
 	defer file.Close()
-	text, err := io.ReadAll(io.LimitReader(file, maxKeyFile))
+	text, err := credfile.ReadAll(file, maxKeyFile)
 	if err != nil {
-		return "", credfile.WithoutPath(err)
+		return "", err
 	}
 	if textfile.LacksBOM(string(text)) {
 		return "", textfile.ErrNoBOM
