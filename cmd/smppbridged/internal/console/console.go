@@ -55,8 +55,8 @@ type Config struct {
 	IsNew func() bool
 	// Uncertain returns the number of uncertain messages in the cluster. It may be nil.
 	Uncertain func() int
-	// Copies returns the accounts whose copies wait, and whether a cancel lets their originals be resent. It may be nil.
-	Copies func() (accounts []store.DueAccount, freesOriginals bool)
+	// Copies returns the accounts whose copies wait. It may be nil.
+	Copies func() []store.DueAccount
 }
 
 // A Console serves the web interface of one node.
