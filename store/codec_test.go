@@ -268,6 +268,9 @@ func TestGoldenRecords(t *testing.T) {
 		Seq: 7, Account: "shop", Incoming: true, Text: "退订", Source: Address{1, 1, "8613800000000"}, Dest: Address{5, 0, "10690000"},
 		ServiceType: "CMT", AcceptedAt: t0, QueuedAt: t0 + 1,
 	}
+	refused := heard
+	refused.ByPhone = true
+	refused.RefusedBy = "bank"
 	full := message("shop")
 	full.Wants, full.Urgent, full.Preferred, full.OneReceipt, full.Grouped, full.Shape, full.KeepText = WantsFailure, true, true, true, true, ShapeDec10, true
 	full.PolicyVersion, full.SendAt, full.Expires, full.AnswerBy, full.DedupeFor = 1, t0+1, t0+2, t0+3, 4
@@ -298,6 +301,7 @@ func TestGoldenRecords(t *testing.T) {
 		{"message with all fields", appendMessage(nil, &full)}, {"key member", memberKey(7)}, {"key head", headKey(7)}, {"key recent", recentKey(t0, 7)},
 		{"key due of an account", dueKey(ActionUrgent, "shop", t0, 7)},
 		{"incoming", appendReceipt(nil, &heard)}, {"record", appendRecord(nil, t0, []byte("{}"))}, {"key record", recordKey("optout", "shop\x00138")},
+		{"incoming by phone", appendReceipt(nil, &refused)},
 	}
 	var lines []string
 	for _, r := range records {

@@ -71,6 +71,12 @@ func (d *driver) next() Command {
 	if d.skips != nil && d.h.ClusterVersion() >= 4 && d.chance(6) {
 		return d.skipOrHold()
 	}
+	if d.h.ClusterVersion() >= MinVersion && d.chance(6) {
+		if d.h.ClusterVersion() >= RepliesVersion && d.chance(50) {
+			return d.passOn()
+		}
+		return d.refuse()
+	}
 	if d.h.ClusterVersion() >= 3 && d.chance(10) {
 		if d.chance(50) {
 			return d.put()
@@ -187,6 +193,27 @@ func (d *driver) incoming() Command {
 		})
 	}
 	return c
+}
+
+// outboxEntry usually returns an incoming message. Otherwise it returns a receipt, or a Seq that the outbox lacks.
+func (d *driver) outboxEntry() (account string, seq uint64) {
+	replies, err := d.h.WaitingIncoming()
+	if err != nil || len(replies) == 0 || d.chance(20) {
+		return d.account(), 1 + uint64(d.pick(1+int(d.h.machine.meta.nextReceipt)))
+	}
+	e := replies[d.pick(len(replies))]
+	return e.Account, e.Seq
+}
+
+// refuse removes an entry as after a client's permanent error. An expiry overrides that status.
+func (d *driver) refuse() Command {
+	account, seq := d.outboxEntry()
+	return &Delivered{Account: account, Seqs: []uint64{seq}, Statuses: []uint32{0x65}, Expired: d.chance(20)}
+}
+
+func (d *driver) passOn() Command {
+	account, seq := d.outboxEntry()
+	return &PassOn{Account: account, Seq: seq, To: d.incoming().(*Incoming).Items[0]}
 }
 
 // lineage returns a different Lineage for each log index.

@@ -14,7 +14,9 @@ import (
 // implementation of the store.
 type modelIncoming struct {
 	IncomingItem
-	queued int64
+	queued    int64
+	byPhone   bool
+	refusedBy string
 }
 
 // putAll applies a Put command to the model.
@@ -42,8 +44,7 @@ func (m *model) addIncoming(c *Incoming) Result {
 		until, known := m.heard[it.Digest]
 		taken := !known || m.now >= until
 		if taken {
-			m.seqs++
-			m.incoming[m.seqs] = modelIncoming{it, m.now}
+			m.queueIncoming(modelIncoming{IncomingItem: it, queued: m.now})
 			if it.Digest != [16]byte{} {
 				m.heard[it.Digest] = m.now + it.KeepFor
 			}
@@ -51,6 +52,21 @@ func (m *model) addIncoming(c *Incoming) Result {
 		r.Taken = append(r.Taken, taken)
 	}
 	return r
+}
+
+func (m *model) queueIncoming(in modelIncoming) {
+	in.byPhone = m.version >= RepliesVersion
+	m.seqs++
+	m.incoming[m.seqs] = in
+}
+
+func (m *model) passOn(c *PassOn) Result {
+	if in, ok := m.incoming[c.Seq]; !ok || in.Account != c.Account {
+		return &DeliveredResult{}
+	}
+	delete(m.incoming, c.Seq)
+	m.queueIncoming(modelIncoming{IncomingItem: c.To, queued: m.now})
+	return &DeliveredResult{Applied: 1}
 }
 
 // compareRegistry checks the results of Store.Records and Store.Record against the model.

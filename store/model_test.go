@@ -119,9 +119,16 @@ func (m *model) apply(now int64, c Command) Result {
 		return m.putAll(c)
 	case *Incoming:
 		return m.addIncoming(c)
+	case *PassOn:
+		return m.passOn(c)
 	case *Delivered:
 		if in, ok := m.incoming[c.Seqs[0]]; ok && in.Account == c.Account {
 			delete(m.incoming, c.Seqs[0])
+			if len(c.Statuses) > 0 && !c.Expired && m.version >= RepliesVersion {
+				in.refusedBy = in.Account
+				in.Account = NoOwner
+				m.queueIncoming(in)
+			}
 			return &DeliveredResult{Applied: 1}
 		}
 		n, ok := m.outbox[c.Seqs[0]]

@@ -75,6 +75,8 @@ func messageFormats() []format {
 			func(b []byte, _ *attemptRecord) (attemptRecord, error) { return decodeAttempt(b) }),
 		recordOf("outbox entry", randomReceipt, appendReceipt,
 			func(b []byte, r *Receipt) (Receipt, error) { return decodeReceipt(r.Account, r.Seq, b) }),
+		recordOf("outbox entry by phone", randomReply, appendReceipt,
+			func(b []byte, r *Receipt) (Receipt, error) { return decodeReceipt(r.Account, r.Seq, b) }),
 		recordOf("orphan", nil, func(b []byte, r *DeliveryReport) []byte { return appendOrphan(b, r, t0) },
 			func(b []byte, _ *DeliveryReport) (DeliveryReport, error) {
 				r, at, err := decodeOrphan(b)
@@ -139,6 +141,14 @@ func randomReceipt(rnd *rand.Rand, r *Receipt) {
 	} else {
 		r.Text = ""
 	}
+}
+
+func randomReply(rnd *rand.Rand, r *Receipt) {
+	for !r.Incoming {
+		randomReceipt(rnd, r)
+	}
+	r.ByPhone = true
+	fill(rnd, reflect.ValueOf(&r.RefusedBy).Elem())
 }
 
 func randomMeter(rnd *rand.Rand, m *meter) {
