@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"net/netip"
+	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -77,6 +79,31 @@ func TestGuessesDoNotPushRightPasswordsOut(t *testing.T) {
 	p.retain(&policy.Policy{Accounts: map[string]*policy.Account{}})
 	if p.known("h", rigPassword) {
 		t.Error("a password is still cached after its hash was removed from the policy")
+	}
+}
+
+// When a password changes during a list, a node with many processors hashes the old one many times at once.
+func TestConcurrentRequestsWithOneWrongPasswordCountOnce(t *testing.T) {
+	const requests = 32
+	p := newPasswords(requests)
+	var hashing, done sync.WaitGroup
+	hashing.Add(requests)
+	p.compare = func(string, string) (bool, error) {
+		hashing.Done()
+		hashing.Wait()
+		return false, nil
+	}
+	var counted atomic.Int32
+	for range requests {
+		done.Go(func() {
+			if fresh, _ := p.verify(t.Context(), attempt{hash: "h", password: "old", allowed: func() error { return nil }}); fresh {
+				counted.Add(1)
+			}
+		})
+	}
+	done.Wait()
+	if counted.Load() != 1 {
+		t.Errorf("%d requests count towards a lockout, want 1", counted.Load())
 	}
 }
 

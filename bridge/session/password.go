@@ -70,8 +70,8 @@ type attempt struct {
 }
 
 // verify returns nil if the password is correct, and policy.RefusedPassword if it is wrong. Any
-// other error means that the password could not be checked. The result "fresh" is false if the
-// answer came from the cache.
+// other error means that the password could not be checked. The result "fresh" is true for only
+// one of the attempts with the same password, even if they are hashed concurrently.
 func (p *passwords) verify(ctx context.Context, a attempt) (fresh bool, err error) {
 	if right, ok := p.cached(a); ok {
 		return false, resultOf(right)
@@ -90,23 +90,25 @@ func (p *passwords) verify(ctx context.Context, a attempt) (fresh bool, err erro
 	if err := a.allowed(); err != nil {
 		return false, err
 	}
-	right, err := p.matches(a.hash, a.password)
+	right, fresh, err := p.matches(a.hash, a.password)
 	if err == nil && !right && a.oldHash != "" {
-		right, err = p.matches(a.oldHash, a.password)
+		var freshForOld bool
+		right, freshForOld, err = p.matches(a.oldHash, a.password)
+		fresh = fresh || freshForOld
 	}
 	if err != nil {
 		return false, fmt.Errorf("verify password: %w", err)
 	}
-	return true, resultOf(right)
+	return fresh, resultOf(right)
 }
 
-// matches runs argon2id and caches the result.
-func (p *passwords) matches(hash, password string) (bool, error) {
-	right, err := p.compare(password, hash)
-	if err == nil {
-		p.remember(hash, p.digest(hash, password), right)
+// matches runs argon2id and caches the result. The result is fresh if the cache lacked it.
+func (p *passwords) matches(hash, password string) (right, fresh bool, err error) {
+	right, err = p.compare(password, hash)
+	if err != nil {
+		return false, false, err
 	}
-	return right, err
+	return right, p.remember(hash, p.digest(hash, password), right), nil
 }
 
 // cached returns the cached result of an attempt. Results are cached per hash. So an old
@@ -172,17 +174,22 @@ func (p *passwords) recall(hash string, d digest) (right, ok bool) {
 	return false, wrong
 }
 
-func (p *passwords) remember(hash string, d digest, right bool) {
+// remember caches a result, and reports whether it is new.
+func (p *passwords) remember(hash string, d digest, right bool) (fresh bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	if _, isKnownWrong := p.wrong[d]; isKnownWrong || p.right[hash] == d {
+		return false
+	}
 	if right {
 		p.right[hash] = d
-		return
+		return true
 	}
 	if len(p.wrong) >= maxWrong {
 		clear(p.wrong)
 	}
 	p.wrong[d] = struct{}{}
+	return true
 }
 
 // retain prunes the cache of correct passwords. It keeps only the entries for hashes that the
