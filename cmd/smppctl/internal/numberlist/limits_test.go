@@ -31,6 +31,22 @@ func TestTooManyCells(t *testing.T) {
 	}
 }
 
+func TestTooManyLines(t *testing.T) {
+	file := []byte("phone\r\n" + strings.Repeat("13512340000\r\n", 1_000_001))
+	memtest.Check(t, "refusal", len(file), 10, func() {
+		if _, err := ReadRecords(file, Options{}); !hasText(err, "a million lines") {
+			t.Errorf("error = %v, want a refusal", err)
+		}
+	})
+	if got := filledLines("phone\n" + strings.Repeat("1\n", 1_000_000)); got > maxLines {
+		t.Errorf("a million recipients and their header count as %d lines, want at most %d", got, maxLines)
+	}
+	emptyRows := []byte("13512340000,a\r\n" + strings.Repeat(",\r\n", 1_048_575))
+	if _, err := ReadRecords(emptyRows, Options{}); err != nil {
+		t.Errorf("error with a sheet's empty rows = %v, want none", err)
+	}
+}
+
 // rawWorkbook returns an .xlsx file with the XML of its rows and shared texts.
 func rawWorkbook(t *testing.T, rows, texts string) []byte {
 	const kinds = "http://schemas.openxmlformats.org/officeDocument/2006/relationships"
