@@ -57,6 +57,33 @@ func TestFiledTemplateIsSentWhereTheSignatureIsRegistered(t *testing.T) {
 	}
 }
 
+func TestCarrierRefusesOneProductType(t *testing.T) {
+	c, sim := filingClient(t)
+	refusal := aliyunsim.Registration{Account: "dev", Sign: "速通银行", Carrier: "mobile", ProductType: "notify", Status: aliyunsim.RegisterRefused}
+	if err := sim.SetRegistration(refusal); err != nil {
+		t.Fatal(err)
+	}
+	for _, call := range [][2]string{{"SMS_100000001", `{"code":"482913"}`}, {"SMS_100000003", `{"content":"hello"}`}} {
+		c.Send(t.Context(), provider.Call{Route: "r", Template: call[0], OutID: call[0],
+			Recipients: []provider.Recipient{{Phone: "13900000001", SignName: refusal.Sign, Params: call[1]}}})
+	}
+	if got := sim.Ledger(); len(got) != 2 || got[0].ErrCode != "DELIVERED" || got[1].ErrCode != "PORT_NOT_REGISTERED" {
+		t.Errorf("sent messages = %+v, want a delivered code and a blocked notice", got)
+	}
+	if sign, err := c.Sign(t.Context(), "r", refusal.Sign); err != nil || len(sign.Registrations) != 9 {
+		t.Errorf("Sign = %+v, %v; want a row for each carrier and type", sign, err)
+	}
+	list, err := c.Registrations(t.Context(), "r", refusal.Sign)
+	if err != nil || len(list) != 3 {
+		t.Fatalf("Registrations = %+v, %v; want one for each carrier", list, err)
+	}
+	for _, r := range list {
+		if r.State.Failed() != (r.Carrier == refusal.Carrier) {
+			t.Errorf("state at %s = %s", r.Carrier, r.State)
+		}
+	}
+}
+
 func TestFiledTemplateIsCheckedBeforeTheAudit(t *testing.T) {
 	c, _ := filingClient(t)
 	const invalid = "isv.INVALID_PARAMETERS"

@@ -20,16 +20,25 @@ const (
 // Signatures from the Config have the initial status RegisterDone. Messages are delivered only
 // if the status is RegisterDone or RegisterUnverified. With any other status, they fail with
 // the error code PORT_NOT_REGISTERED.
+//
+// GetSmsSign lists one row for each carrier. Once a signature has had a Registration with a
+// ProductType, it lists one for each carrier and type, as the API can since December 2026.
 type Registration struct {
-	Account    string `json:"account"`
-	Sign       string `json:"sign"`
-	Carrier    string `json:"carrier,omitempty"` // "mobile", "unicom", "telecom", or "" for all three
-	Status     int    `json:"status"`
-	ReasonCode string `json:"reason_code,omitempty"` // the default depends on Status
-	Reason     string `json:"reason,omitempty"`
+	Account     string `json:"account"`
+	Sign        string `json:"sign"`
+	Carrier     string `json:"carrier,omitempty"`      // "mobile", "unicom", "telecom", or "" for all three
+	ProductType string `json:"product_type,omitempty"` // "verify", "notify", "market", or "" for all three
+	Status      int    `json:"status"`
+	ReasonCode  string `json:"reason_code,omitempty"` // the default depends on Status
+	Reason      string `json:"reason,omitempty"`
 }
 
-type registrationKey struct{ sign, carrier string }
+type registrationKey struct{ sign, carrier, productType string }
+
+// productTypes returns the values of ProductType, indexed by TemplateType.
+func productTypes() []string {
+	return []string{TypeCode: "verify", TypeNotice: "notify", TypePromotion: "market"}
+}
 
 func carriers() []string { return []string{"mobile", "unicom", "telecom"} }
 
@@ -40,6 +49,9 @@ func (s *Server) SetRegistration(r Registration) error {
 	}
 	if r.Carrier != "" && !slices.Contains(carriers(), r.Carrier) {
 		return errors.New("the carrier is not mobile, unicom or telecom")
+	}
+	if r.ProductType != "" && !slices.Contains(productTypes(), r.ProductType) {
+		return errors.New("the product type is not verify, notify or market")
 	}
 	return s.changeAccount(r.Account, func(a *account) error {
 		if a.signs[r.Sign] == nil {
@@ -52,36 +64,55 @@ func (s *Server) SetRegistration(r Registration) error {
 
 // register stores r. The caller holds mu.
 func (a *account) register(r Registration) {
+	if r.ProductType != "" {
+		a.listsByType[r.Sign] = true
+	}
 	for _, carrier := range carriers() {
-		if r.Carrier == "" || r.Carrier == carrier {
-			a.registrations[registrationKey{r.Sign, carrier}] = r
+		for _, productType := range productTypes() {
+			if cmp.Or(r.Carrier, carrier) == carrier && cmp.Or(r.ProductType, productType) == productType {
+				a.registrations[registrationKey{r.Sign, carrier, productType}] = r
+			}
 		}
 	}
 }
 
 // registrationList returns the SignIspRegisterDetailList of a signature. The caller holds mu.
 func (a *account) registrationList(sign string) (list []object) {
-	codes := map[int]string{RegisterNotSubmitted: "NON_REGISTER", RegisterInProgress: "REGISTERING", RegisterRefused: "QUALIFICATION_ERROR",
-		RegisterUnverified: "DETECTING", RegisterLapsed: "NO_SEND_RECORD", RegisterDone: "DETECT_SUCCESS"}
 	for _, carrier := range carriers() {
-		r, ok := a.registrations[registrationKey{sign, carrier}]
-		if !ok {
-			r.Status = RegisterDone
+		for _, productType := range productTypes() {
+			row := a.registrationRow(registrationKey{sign, carrier, productType})
+			list = append(list, row)
+			if !a.listsByType[sign] {
+				break // All types have the same state.
+			}
+			row["ProductType"] = productType
 		}
-		reason := object{"ReasonCode": cmp.Or(r.ReasonCode, codes[r.Status])}
-		if r.Reason != "" {
-			reason["ReasonDescList"] = []string{r.Reason}
-		}
-		list = append(list, object{"OperatorCode": carrier, "RegisterStatus": r.Status, "OperatorCompleteTime": listDate,
-			"RegisterStatusReasons": []object{reason}})
 	}
 	return list
 }
 
-// carrierBlocks reports whether the carrier of p refuses the signature. The caller holds mu.
-func (a *account) carrierBlocks(sign string, p phone) bool {
-	r, ok := a.registrations[registrationKey{sign, p.carrier()}]
-	return ok && p.mainland() && r.Status != RegisterDone && r.Status != RegisterUnverified
+func (a *account) registrationRow(key registrationKey) object {
+	codes := map[int]string{RegisterNotSubmitted: "NON_REGISTER", RegisterInProgress: "REGISTERING", RegisterRefused: "QUALIFICATION_ERROR",
+		RegisterUnverified: "DETECTING", RegisterLapsed: "NO_SEND_RECORD", RegisterDone: "DETECT_SUCCESS"}
+	r, ok := a.registrations[key]
+	if !ok {
+		r.Status = RegisterDone
+	}
+	reason := object{"ReasonCode": cmp.Or(r.ReasonCode, codes[r.Status])}
+	if r.Reason != "" {
+		reason["ReasonDescList"] = []string{r.Reason}
+	}
+	return object{"OperatorCode": key.carrier, "RegisterStatus": r.Status, "OperatorCompleteTime": listDate,
+		"RegisterStatusReasons": []object{reason}}
+}
+
+// carrierBlocks reports whether the carrier of p refuses the signature for a type of template. The caller holds mu.
+func (a *account) carrierBlocks(sign string, kind TemplateType, p phone) bool {
+	if !p.mainland() || kind < TypeCode || kind > TypePromotion {
+		return false
+	}
+	r, ok := a.registrations[registrationKey{sign, p.carrier(), productTypes()[kind]}]
+	return ok && r.Status != RegisterDone && r.Status != RegisterUnverified
 }
 
 // carrier derives the carrier of a mainland China number from its first three digits.

@@ -24,6 +24,7 @@ type account struct {
 	audits        map[auditKey]Audit
 	listedFrom    map[auditKey]time.Time // when each new template or SMS signature first appears in lists
 	registrations map[registrationKey]Registration
+	listsByType   map[string]bool // by signature; see Registration
 	applications  []Application
 }
 
@@ -80,7 +81,8 @@ func newRegistry(accounts []Account) ([]*account, map[string]*credential, error)
 
 func newAccount(a *Account) (*account, error) {
 	out := &account{Account: a, signs: map[string]*Sign{}, templates: map[string]*template{},
-		audits: map[auditKey]Audit{}, listedFrom: map[auditKey]time.Time{}, registrations: map[registrationKey]Registration{}}
+		audits: map[auditKey]Audit{}, listedFrom: map[auditKey]time.Time{}, registrations: map[registrationKey]Registration{},
+		listsByType: map[string]bool{}}
 	for i := range a.Signs {
 		g := &a.Signs[i]
 		out.signs[g.Name], out.signList = g, append(out.signList, g)

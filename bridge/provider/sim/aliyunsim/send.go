@@ -160,7 +160,7 @@ func (s *Server) check(a *account, m message) (checked, *apiError) {
 		return out, bad
 	}
 	out.sign, out.template = sign.Name, t
-	if a.carrierBlocks(sign.Name, p) {
+	if a.carrierBlocks(sign.Name, t.Type, p) {
 		out.outcome.ErrCode = "PORT_NOT_REGISTERED"
 	}
 	switch {
