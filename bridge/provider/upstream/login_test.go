@@ -98,7 +98,7 @@ func TestLoginFilePrivate(t *testing.T) {
 	}
 }
 
-func TestLoginFileWithMarkedAuthority(t *testing.T) {
+func TestMarkedAuthorityAtTheEndOfALargeBundle(t *testing.T) {
 	ca, err := certs.NewAuthority(time.Now(), time.Hour)
 	if err != nil {
 		t.Fatal(err)
@@ -108,7 +108,7 @@ func TestLoginFileWithMarkedAuthority(t *testing.T) {
 		t.Fatal(err)
 	}
 	c := Credentials{ca: filepath.Join(t.TempDir(), "ca")}
-	if err := os.WriteFile(c.ca, append([]byte("# joined by cat\n\uFEFF"), pair.Cert...), 0o600); err != nil {
+	if err := os.WriteFile(c.ca, append([]byte(strings.Repeat("# joined by cat\n", 20_000)+"\uFEFF"), pair.Cert...), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := c.roots(); err != nil {
