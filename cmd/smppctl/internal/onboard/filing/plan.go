@@ -71,7 +71,7 @@ func (f *Filer) printSchedule(c *drafts.Content, n int) {
 	if total := time.Duration(today-1) * f.Interval; total > 0 {
 		duration = f.words().Sprintf(" (one every %v, %v in total)", f.Interval, total)
 	}
-	f.say("Drafts to file: %d today%s, %d on later days. Audits take about 2 hours between 9:00 and 21:00 (UTC+8).",
+	f.say("Drafts to file: %d today%s, %d on later days. Audits take about 2 hours between 9:00 and 19:00 (UTC+8).",
 		today, duration, n-today)
 }
 
