@@ -13,6 +13,7 @@ var (
 	metricName  = regexp.MustCompile(`smppbridge_\w+`)
 	metricLabel = regexp.MustCompile(`[{,](\w+)="(?:[^"\\]|\\.)*"`)
 	metricType  = regexp.MustCompile(`^# TYPE (smppbridge_\w+) (\w+)`)
+	scrapeCall  = regexp.MustCompile(`out\.\w+\("`) // Package scrape adds the prefix.
 )
 
 // removedMetrics lists the metrics of the newest release whose removal upgrade.md announces.
@@ -42,7 +43,8 @@ func (n *node) metrics() scraped {
 func (b build) declaredMetrics(t *testing.T) []string {
 	t.Helper()
 	where := cmp.Or(b.commit, "--untracked")
-	sources := output(t, git("grep", "-hoE", "-e", `(Name: +|NewDesc\()"smppbridge_[a-z0-9_]*[a-z0-9]"`, where, "--", "*.go", ":!*_test.go"))
+	sources := output(t, git("grep", "-hoE", "-e", `((Name: +|NewDesc\()"smppbridge_|out\.(Gauge|Counter|Summary)\(")[a-z0-9_]*[a-z0-9]"`, where, "--", "*.go", ":!*_test.go"))
+	sources = scrapeCall.ReplaceAllString(sources, "smppbridge_")
 	return metricName.FindAllString(sources+b.file(t, "configs/testdata/metrics_of_policies.txt"), -1)
 }
 
