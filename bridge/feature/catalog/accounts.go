@@ -51,8 +51,7 @@ type knownCatalogs struct {
 	byAccount map[string]*KnownCatalog
 	records   map[string][]byte // the encoded catalog of each account
 
-	mismatches map[string]map[string]mismatch  // keyed by account, then by TemplateCode
-	approved   map[string]func() *template.Set // keyed by account; see compileOnDemand
+	approved map[string]func() *template.Set // keyed by account; see compileOnDemand
 }
 
 // NewAccounts returns an Accounts value that has no catalogs yet. A nil source disables the
@@ -104,8 +103,7 @@ func Stored(st *store.Store, doc *configs.Policy) (list []*provider.Catalog) {
 // expensive, so unchanged catalogs are reused from the previous result.
 func (a *Accounts) read(doc *configs.Policy, last *knownCatalogs) *knownCatalogs {
 	now := a.node.Clock()
-	next := &knownCatalogs{byAccount: map[string]*KnownCatalog{}, records: map[string][]byte{}, mismatches: map[string]map[string]mismatch{},
-		approved: map[string]func() *template.Set{}}
+	next := &knownCatalogs{byAccount: map[string]*KnownCatalog{}, records: map[string][]byte{}, approved: map[string]func() *template.Set{}}
 	for _, account := range catalogAccounts(doc) {
 		r, ok := a.node.Store.Record(spaceCatalog, account)
 		if !ok {
@@ -133,8 +131,8 @@ func (a *Accounts) read(doc *configs.Policy, last *knownCatalogs) *knownCatalogs
 		if k.Kind == "" { // Other providers write their variables differently.
 			next.approved[account] = approved
 		}
-		next.mismatches[account] = k.mismatches(doc, account)
-		a.logMismatches(account, last.mismatches[account], next.mismatches[account])
+		k.Mismatches = k.findMismatches(doc)
+		a.logMismatches(last.byAccount[account], &k)
 	}
 	return next
 }

@@ -150,12 +150,12 @@ func (k *known) addPolicy(catalogs []catalog.Status) {
 			continue
 		}
 		compiled, _ := k.account.TemplateSet.Lookup(t.Code)
-		sends := func(c catalog.Status) bool { return c.Lacking.Templates[t.Code] == "" }
+		approves := func(c catalog.Status) bool { return !c.Lacking.Templates[t.Code].LacksApproval() }
 		k.templates[t.Code] = &Template{Template: compiled, Approved: t.Approved(), Class: t.Class, InPolicy: true,
 			Abroad:      cmp.Or(t.Numbers, k.doc.Classes[t.Class].Numbers) == configs.NumbersInternational,
 			Differs:     slices.ContainsFunc(catalogs, func(c catalog.Status) bool { return slices.Contains(c.Differs, t.Code) }),
 			allowed:     k.account.MayUseTemplate(t.Code),
-			withdrawn:   len(catalogs) > 0 && !slices.ContainsFunc(catalogs, sends),
+			withdrawn:   len(catalogs) > 0 && !slices.ContainsFunc(catalogs, approves),
 			hasSettings: hasSettings(&t)}
 	}
 }
