@@ -1,6 +1,8 @@
 package cluster
 
 import (
+	"time"
+
 	"github.com/hashicorp/raft"
 
 	"smppbridge/cluster/raftlog"
@@ -23,6 +25,9 @@ func (n *Node) StartElection() error {
 
 // SubjectLeaderGone is the request that older members do not know.
 const SubjectLeaderGone = subjectLeaderGone
+
+// Silence returns how long n has not heard from a leader.
+func (n *Node) Silence() time.Duration { return time.Since(n.raft.LastContact()) }
 
 // StopRaft ends the node's part in Raft without a handover, and leaves its port open.
 func (n *Node) StopRaft() {
