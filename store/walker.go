@@ -35,8 +35,12 @@ func (w *walker) find(key []byte) (value []byte, ok bool) {
 	return w.value, true
 }
 
-// advance moves the cursor forward by at most one entry. It reports whether the cursor is then
-// on the first entry at or after key.
+// maxSteps lets a walker pass a few entries, as when a call has only the first of each phone's messages.
+// So many steps cost much less than one search.
+const maxSteps = 4
+
+// advance moves the cursor forward by at most maxSteps entries. It reports whether the cursor is
+// then on the first entry at or after key.
 func (w *walker) advance(key []byte) bool {
 	if !w.placed {
 		return false
@@ -44,8 +48,13 @@ func (w *walker) advance(key []byte) bool {
 	if w.reached(key) {
 		return bytes.Compare(w.last, key) <= 0
 	}
-	w.key, w.value = w.cursor.Next()
-	return w.reached(key)
+	for range maxSteps {
+		w.key, w.value = w.cursor.Next()
+		if w.reached(key) {
+			return true
+		}
+	}
+	return false
 }
 
 func (w *walker) reached(key []byte) bool { return w.key == nil || bytes.Compare(key, w.key) <= 0 }
