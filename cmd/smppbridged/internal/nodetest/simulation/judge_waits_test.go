@@ -20,6 +20,7 @@ const firstCallWithin = 2 * commitWithin
 const (
 	firstRetry           = sec // it doubles with each call
 	blockedRetry         = 5 * sec
+	orderPatience        = 10 * sec
 	firstQueryAfter      = 5 * sec
 	queryRetry           = 5 * sec
 	refusedRepetitionFor = 2 * time.Minute // the first call then stays uncertain
@@ -189,10 +190,47 @@ func (j *judge) obstacles(m *message, routes []string) spans {
 	for _, o := range j.newer(m) { // It holds m back, and for some seconds after its end.
 		list = append(list, span{o.due(), o.ended() + 5*sec})
 	}
-	for _, o := range j.earlier(m) {
-		list = append(list, span{o.due(), j.lineFreeAt(o)})
-	}
 	return list
+}
+
+// behindEarlier returns the periods in which m may wait for its phone's order, besides its other obstacles.
+func (j *judge) behindEarlier(m *message, ready moment, obstacles spans) (list spans) {
+	earlier := j.earlier(m)
+	for _, o := range earlier {
+		list = append(list, span{o.due(), j.leavesLineAt(o)})
+	}
+	list.endAt(j.lineFreeAt(earlier, ready, obstacles))
+	return list
+}
+
+// lineFreeAt returns when a message has waited long enough for the earlier ones. Each obstacle may restart
+// that time, and it does not count while a backlog fills a slow route.
+func (j *judge) lineFreeAt(earlier []*message, ready moment, obstacles spans) moment {
+	if len(earlier) == 0 || j.has(slowRoutes) {
+		return never
+	}
+	var retry time.Duration
+	for _, o := range earlier {
+		retry = max(retry, j.longestRetry(o))
+	}
+	for _, free := range obstacles.gaps(span{ready, never}) {
+		if free.length() >= orderPatience+retry+patience {
+			return free.from + orderPatience + retry
+		}
+	}
+	return never
+}
+
+// longestRetry returns the longest delay of a retry of m for which a later message may wait.
+func (j *judge) longestRetry(m *message) (longest time.Duration) {
+	for i, c := range m.calls {
+		if c.answer == answerOK || m.uncertain(c) || c.refusedBatch() {
+			continue
+		}
+		tries := i + 1 + len(j.fallsIn(span{m.due(), c.at}))
+		longest = max(longest, j.retryAt(m, c, tries)-c.ended)
+	}
+	return min(longest, time.Minute)
 }
 
 // earlier returns the messages that can be before m in its phone's line (promise 9). A code waits for none.
@@ -206,8 +244,8 @@ func (j *judge) earlier(m *message) []*message {
 	})
 }
 
-// lineFreeAt returns from when the message no longer holds up later ones to its phone.
-func (j *judge) lineFreeAt(m *message) moment {
+// leavesLineAt returns from when the message no longer holds up later ones to its phone.
+func (j *judge) leavesLineAt(m *message) moment {
 	for _, c := range m.calls {
 		if c.answer == answerOK && !m.repeated() && !j.mayLoseAnswer(c) {
 			return c.ended + commitWithin
@@ -216,9 +254,10 @@ func (j *judge) lineFreeAt(m *message) moment {
 	return m.ended()
 }
 
-// turnDeadline is like deadline, but a chance must also be long enough for the calls that go first.
+// turnDeadline is like deadline, but a chance must follow the phone's earlier messages, and be long enough for the calls that go first.
 // It may begin before the message is ready, but ends no sooner than the given time afterwards.
 func (j *judge) turnDeadline(m *message, ready moment, within time.Duration, obstacles spans) moment {
+	obstacles = slices.Concat(obstacles, j.behindEarlier(m, ready, obstacles))
 	for _, free := range obstacles.gaps(span{ready + within - patience, never}) {
 		if end := j.turnIn(m, free.from, max(free.from, ready)); end <= free.to {
 			return end

@@ -60,6 +60,24 @@ func TestChanceOfAFirstCall(t *testing.T) {
 	}
 }
 
+func TestWaitForOrderEnds(t *testing.T) {
+	const ready = 10 * sec
+	j := &judge{world: &world{}}
+	for _, tt := range []struct {
+		name      string
+		obstacles spans
+		want      moment
+	}{
+		{"no obstacle", nil, ready + orderPatience},
+		{"an obstacle restarts the wait", spans{{15 * sec, 16 * sec}}, 16*sec + orderPatience},
+		{"an obstacle after the wait", spans{{30 * sec, never}}, ready + orderPatience},
+	} {
+		if got := j.lineFreeAt([]*message{{}}, ready, tt.obstacles); got != tt.want {
+			t.Errorf("%s: the line is free at %v, want %v", tt.name, got, tt.want)
+		}
+	}
+}
+
 func TestCallsOnASlowRouteProlongAChance(t *testing.T) {
 	const ready, callTime = 10 * sec, 125 * ms
 	other := &message{account: 1, parts: 1}
