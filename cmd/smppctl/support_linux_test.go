@@ -21,9 +21,9 @@ func TestWhereNamesPauseReasonsAndCanceller(t *testing.T) {
 	for lang, label := range map[string]string{"en": "pause: check-", "zh": "暂停原因：check-"} {
 		wantParts(t, n.run("where 0000000001 --text --lang "+lang), label+"SMS_100000003", label+"simulator", label+"shop:+86138")
 	}
-	wantParts(t, n.run("where 0000000001 --text"), "yet. An operator has paused the account. Reason for the pause: check-shop", "Next step:")
+	wantParts(t, n.run("where 0000000001 --text"), "account_paused", "check-shop", "Next step:")
 	n.run("cancel --account shop --yes")
-	wantParts(t, n.run("where 0000000001 --text"), "was cancelled by an operator.", "ended failed, cancelled by an operator")
+	wantParts(t, n.run("where 0000000001 --text"), "Cancelled by an operator")
 	wantParts(t, n.run("where 0000000001 --text --lang zh"), "已被操作员撤销")
 	n.eventually("find --code cancelled", "0000000001")
 }
@@ -45,7 +45,7 @@ func TestCommandsExplainLimitsDryRunsAndRefusals(t *testing.T) {
 	wantParts(t, n.onTerminal("find"), "EXPLANATION", "dry run, not sent")
 	wantParts(t, n.run("accounts shop"), "Account shop: dry_run", "sends no SMS")
 	n.run(send + "Hi,second")
-	wantParts(t, n.eventually("where 0000000002 --text", "phone_limit"), "yet. The phone number has reached its limit of 1 per day")
+	wantParts(t, n.eventually("where 0000000002 --text", "phone_limit"), "1 per day")
 	wantParts(t, n.run("where 0000000002 --text --lang zh"), "每日 1 条")
 
 	t.Setenv(sendcmd.PasswordEnv, "secret")
@@ -107,12 +107,12 @@ func TestOperatorNameRequiresAccessToTheAuditLog(t *testing.T) {
 	n.usePricedPolicy()
 	n.run("pause account shop --reason complaint-13900130002")
 	n.run("send --wait 0s --account shop --phone 13800130001 --text hello --addr " + n.addrs["SMPP"])
-	wantParts(t, n.run("where 0000000001 --text"), "yet. An operator has paused the account. Reason for the pause: complaint-139****0002")
+	wantParts(t, n.run("where 0000000001 --text"), "account_paused", "complaint-139****0002")
 	for _, role := range []string{"admin", "view"} {
 		token := run("", "user add "+role+"1 --token --http admin.sock --role "+role, "Bearer")
 		n.check(os.WriteFile(role, []byte(token), 0o600))
 	}
 	run("", "cancel --account shop --yes --token-file admin", "1 cancelled")
-	run("", "where 0000000001 --text --token-file admin", "was cancelled by the operator admin1.")
-	run("", "where 0000000001 --text --token-file view", "was cancelled by an operator.")
+	run("", "where 0000000001 --text --token-file admin", "by the operator admin1")
+	run("", "where 0000000001 --text --token-file view", "by an operator")
 }

@@ -26,6 +26,7 @@ func TestMessagesWaitWhileTheVariablesDiffer(t *testing.T) {
 
 		PostPolicy(s.System, adminapi.PolicyRequest{Document: s.reworded(visitRenamed)}, 200)
 		Want(t, "receipt", esme.Receipt(id).State, smpp.StateDelivered)
-		WantTexts(t, root.Expect(200, "GET /v1/problems").Body, "!SmppbridgeTemplateVariablesDiffer")
+		time.Sleep(time.Minute)
+		WantTexts(t, root.Expect(200, "GET /v1/problems").Body, `"problems": []`)
 	})
 }
