@@ -21,7 +21,7 @@ func TestWhereNamesPauseReasonsAndCanceller(t *testing.T) {
 	for lang, label := range map[string]string{"en": "pause: check-", "zh": "暂停原因：check-"} {
 		wantParts(t, n.run("where 0000000001 --text --lang "+lang), label+"SMS_100000003", label+"simulator", label+"shop:+86138")
 	}
-	wantParts(t, n.run("where 0000000001 --text"), "account_paused", "check-shop", "Next step:")
+	wantParts(t, n.run("where 0000000001 --text"), "account_paused", "prefix_paused", "Next step:")
 	n.run("cancel --account shop --yes")
 	wantParts(t, n.run("where 0000000001 --text"), "Cancelled by an operator")
 	wantParts(t, n.run("where 0000000001 --text --lang zh"), "已被操作员撤销")
