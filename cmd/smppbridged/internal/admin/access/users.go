@@ -168,7 +168,7 @@ func (g *Guard) RemoveAllUsers(r Request, _ adminapi.Empty) (out adminapi.Users,
 // still add a new admin.
 func (g *Guard) changeAsAdmin(r *http.Request, edit func(*table) error) (*table, error) {
 	s := g.state.Load()
-	return s.change(r.Context(), func(t *table) error {
+	changed, err := s.change(r.Context(), func(t *table) error {
 		_, role := t.find(tokenOf(r), s.now())
 		isOpen := g.NoLogin && len(t.Users) == 0
 		if role != adminapi.Admin && !isOpen && !isRoot(r) {
@@ -176,4 +176,9 @@ func (g *Guard) changeAsAdmin(r *http.Request, edit func(*table) error) (*table,
 		}
 		return edit(t)
 	})
+	lacksData := !g.caughtUp.Load() && s.joining()
+	if lacksData && adminapi.ReasonOf(err).Cause == causeNoMajority {
+		return nil, g.starting() // This says what the node waits for, such as a restore.
+	}
+	return changed, err
 }

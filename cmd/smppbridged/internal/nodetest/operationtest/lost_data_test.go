@@ -59,6 +59,8 @@ func TestNodeThatHasLostItsDataWaits(t *testing.T) {
 				for _, path := range []string{"/", "/login", "/v1/status"} {
 					WantTexts(t, guest.Expect(http.StatusServiceUnavailable, "GET "+path).Body, "restore a backup")
 				}
+				addUser := RootOf(s).Expect(http.StatusServiceUnavailable, `POST /v1/users {"name":"a","role":"admin"}`)
+				WantTexts(t, addUser.Body, "restore a backup", "!deadline")
 				problems := RootOf(s).Expect(http.StatusOK, "GET /v1/problems").Body
 				WantTexts(t, problems, "restore a backup", "恢复")
 				Want(t, "number of problems", strings.Count(problems, `"severity"`), 1)
