@@ -18,6 +18,8 @@ const (
 	// cancelledSQL selects the cancelled messages. The tables of sums lack the column "ending",
 	// which matters only if Config.FailsWith000 says so.
 	cancelledSQL = "(state = 'failed' AND err = '000' AND ending = 4)"
+	// stateSQL computes Record.State.
+	stateSQL = "iif(" + cancelledSQL + ", '" + StateCancelled + "', state)"
 	// reportedErrSQL selects the messages that a provider accepted and then reported as not
 	// delivered. The err 099 means that no report came.
 	reportedErrSQL = "err > '000' AND err <> '" + errcode.Uncertain + "' AND segments > 0"

@@ -33,7 +33,8 @@ func TestFilterBySamePhoneTimeAndReceipt(t *testing.T) {
 		{Receipt: "waiting", Err: "000"}:      "[10005]",
 		{Receipt: "waiting", Err: "062"}:      "[]",
 		{Code: "Expired", Err: "62"}:          "[10006]",
-		{State: "Failed", Code: "cancelled"}:  "[10005]",
+		{State: "Failed", Code: "cancelled"}:  "[]",
+		{Code: "cancelled"}:                   "[10005]",
 	} {
 		got, counts := r.numbers(f, 1), r.count(f)
 		if got != want || int(counts.Total.Accepted) != len(strings.Fields(strings.Trim(want, "[]"))) {

@@ -1,8 +1,12 @@
 # Details about why a message waited or was cancelled.
+message.cancelled: ["Cancelled by the client or an operator", "已被客户端或操作员撤销"]
 message.cancelled.client: ["Cancelled by the client", "已被客户端撤销"]
 message.cancelled.operator: ["Cancelled by an operator", "已被操作员撤销"]
 message.cancelled.named: ["Cancelled by the operator {1}", "已被操作员 {1} 撤销"]
 message.retry_cancelled: ["It was cancelled while it was being sent or uncertain. That was too late for the call in progress, but prevents a retry.", "这条短信被撤销时正在发送或待核实。撤销无法阻止已发起的调用，但此后不再重试。"]
+customer.cancelled: ["Your message of {1} was not sent. {2}", "您 {1} 的短信没有发出。{2}"]
+resent.heading.cancelled: ["Resent as {1}, which was cancelled", "已重发为 {1}，但随后被撤销"]
+resent.customer.cancelled: ["Your message of {1} was not delivered. Please tell us if you still need it.", "您 {1} 的短信未能送达。如仍需要，请告知我们。"]
 step.ended.cancelled: ["Cancelled", "已撤销"]
 message.pause_reason: ["Reason for the pause: {1}", "暂停原因：{1}"]
 wait.phone_limit.minute: ["The phone number has reached its limit of {1} per minute.", "该手机号已达每分钟 {1} 条的上限。"]

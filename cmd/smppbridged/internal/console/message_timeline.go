@@ -72,9 +72,6 @@ func messageTimeline(r *request, m journal.Record) (entries []timelineEntry) {
 		if key := "step." + e.Step + "." + cmp.Or(e.Why, e.Outcome, e.State); r.words.Word(key, "") != "" {
 			entry.Title = r.t(key, m.Account)
 		}
-		if e.Step == store.StepEnded.String() && wording.FailureOf(m) == "cancelled" {
-			entry.Title = r.t("step.ended.cancelled")
-		}
 		if wording.IsDryRun(m) && !e.At.Before(wording.LastStepAt(m, store.StepCall)) {
 			entry.Title = r.words.Word("step.dry_run."+e.Step, entry.Title)
 		}
