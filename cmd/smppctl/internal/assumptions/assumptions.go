@@ -40,13 +40,14 @@ const (
 	signList     = "signatures"
 	registration = "registration"
 	statistics   = "statistics"
+	wholeMonth   = "month"
 	staysOpen    = "idle"
 	isDelivered  = "delivered"
 )
 
 // all lists the assumptions in the order of the output. Callers rely on the first and the last.
 var all = [...]string{maySend, isListed, hasOutID, getsFinal, batchIsClear, batchOutID, nonceIsKept,
-	queueOpens, reportOutID, templateList, signList, registration, statistics, staysOpen, isDelivered}
+	queueOpens, reportOutID, templateList, signList, registration, statistics, wholeMonth, staysOpen, isDelivered}
 
 // A Verdict says what a run has shown about an assumption.
 type Verdict string
@@ -99,6 +100,8 @@ type run struct {
 	step  string
 	calls []call
 
+	countedDays []provider.DayTotal // from the query of a single day
+
 	sends
 }
 
@@ -144,6 +147,7 @@ func (r *run) try(ctx context.Context) (results []Result, t Transcript, err erro
 		{stepLists, r.readLists},
 		{stepSign, r.readSign},
 		{stepStatistics, r.readStatistics},
+		{stepMonth, r.readMonth},
 		{stepIdle, idle.reuse},
 		{stepRecheck, r.recheckRows},
 		{stepValidBatch, r.sendValidBatch},
