@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"strings"
 	"testing"
 )
 
@@ -32,5 +33,28 @@ default  20261120  otp   30    30        0          29      -1          28/28   
 	}
 	if _, err := runCommand(t, "", "reconcile", "1", "2", "--http", srv.URL); err == nil {
 		t.Error("reconcile accepted two arguments, want an error")
+	}
+}
+
+func TestReconcileMonth(t *testing.T) {
+	day := func(account, day string, ours, theirs int) string {
+		return fmt.Sprintf(`{"day":"202611%s","account":%q,"kinds":[{"kind":"all","ours":{"segments":%d},"theirs":{"sent":%d}},{"kind":"otp"}]}`, day, account, ours, theirs)
+	}
+	days := `"accounts":[` + day("a", "01", 9, 4) + "," + day("a", "02", 1, 6) + "," + day("b", "01", 2, 2) + "]"
+	for _, tt := range []struct {
+		further, want string
+		fails         bool
+	}{
+		{"", "a: the differences from 20261101 to 20261102 cancel out", false},
+		{`,"removed_routes":{"old":7}`, "the route old is no longer in the policy, so its segments (7)", false},
+		{`,"missing":[{"from":"2026-11-01T03:00:00Z","until":"2026-11-01T04:00:00Z"}]`, "the journal has a gap in that period", true},
+		{`,"kept_from":"2026-11-02T00:00:00Z"`, "begins before journal.retention", true},
+	} {
+		addr, _ := startFakeNode(t, "POST /v1/reconcile", "{"+days+tt.further+"}")
+		out, err := runCommand(t, "", "reconcile", "--month", "2026年11月", "--http", addr)
+		if (err != nil) != tt.fails {
+			t.Errorf("%s: error = %v, want one: %t", tt.further, err, tt.fails)
+		}
+		wantParts(t, strings.Join(strings.Fields(fmt.Sprint(out, err)), " "), tt.want, "a (total) all 0 10 0 10 +0", "b (total) all 0 2 0 2 +0")
 	}
 }
