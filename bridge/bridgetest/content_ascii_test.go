@@ -15,7 +15,7 @@ import (
 
 var contentASCIIPattern = stepPattern{
 	"send", "ascii", "text parts", "brackets password path range braces",
-	"- - later", "- - throttled unanswered rejected rejected", "- - list", "- reversed", "- open",
+	"- - later", "- - throttled unanswered rejected rejected", "- - list", "- reversed", "- open", "- - abroad",
 }
 
 // asciiWordings has texts that differ in GSM 7-bit. Some show that only as a whole.
