@@ -103,8 +103,8 @@ accounts:
 
 func TestEveryCatchAllHeedsOptOuts(t *testing.T) {
 	const out, other = "13900001240", "13900001241"
-	adverts := []string{"全场五折。退订回T", "满1000减200，详询95588。回N退订", "您有两张50元优惠券，快来使用吧。退订回T"}
-	others := []string{"您有一张50元优惠券，已退回账户", "您的机票退订成功。", "482913是您的凭证。退订回T", "包裹已到，拒收请回复1", "您预订的图书已到二楼柜台，请及时领取。退订回T"}
+	adverts := []string{"全场五折。退订回T", "满1000减200，详询95588。回N退订", "您有两张50元优惠券，快来使用吧。退订回T", "充1000送Mate60。退订回T"}
+	others := []string{"密码已重置为Ab3x9。退订回T", "您有一张50元优惠券，已退回账户", "您的机票退订成功。", "482913是您的凭证。退订回T", "包裹已到，拒收请回复1", "您预订的图书已到二楼柜台，请及时领取。退订回T"}
 	inRig(t, func(t *testing.T, r *rig) {
 		r.putPolicy(optOutCatchAllPolicy)
 		r.optOut(policy.AllAccounts, out)
