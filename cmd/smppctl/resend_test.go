@@ -37,6 +37,17 @@ func TestActionsCountAndAsk(t *testing.T) {
 	}
 }
 
+func TestResendCountsThosePastTheirValidityBeforeItAsks(t *testing.T) {
+	addr, _ := startFakeNode(t, "POST /v1/messages/resend", `{"count":2,"skipped":{"too_late":3}}`)
+	for lang, want := range map[string]string{"en": "3 skipped: the client's own validity period is over", "zh": "3 条已跳过：已超过客户端指定的有效期"} {
+		out, err := runCommand(t, "", "resend", "--account", "shop", "--lang", lang, "--http", addr)
+		if !errors.Is(err, findcmd.ErrNothingChanged) {
+			t.Errorf("error = %v, want an unanswered question", err)
+		}
+		wantParts(t, out, want)
+	}
+}
+
 func TestResendFailsIfMessagesAreLeft(t *testing.T) {
 	addr, _ := startFakeNode(t, "POST /v1/messages/resend", `{"count":2}`, `{"count":1,"left":{"daily_quota":1}}`)
 	out, err := runCommand(t, "", "resend", "--account", "shop", "--yes", "--http", addr)
