@@ -43,7 +43,7 @@ func (s *Set) Nearest(text string, opts Options) (r Resemblance) {
 		return r
 	}
 	_, _, r.OptOut = FindOptOut(body)
-	_, _, r.OneTimeCode = FindCode(body)
+	r.OneTimeCode = DoubtfulCode.In(body)
 	r.HasCode = r.OneTimeCode || codeValue.MatchString(strings.Map(textfile.HalfWidth, body))
 	return r
 }

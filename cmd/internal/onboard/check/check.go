@@ -106,7 +106,7 @@ func Draft(d *drafts.Draft) (fs Findings) {
 	}
 	if d.KeepOTP {
 		fs.warn("is a notice with a code in it: the auditor may refuse it, and ask for a template with only the code")
-	} else if _, _, found := template.FindCode(d.Text); found && d.Class != drafts.OTP {
+	} else if template.DoubtfulCode.In(d.Text) && d.Class != drafts.OTP {
 		fs.warn("gives a one-time code, but has the class %s, which can be sent late or twice", d.Class)
 	}
 	if _, _, found := FindPrivate(drafts.Placeholder.ReplaceAllString(d.Text, "§")); found {

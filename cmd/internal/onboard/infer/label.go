@@ -103,7 +103,7 @@ func countByPlace(named []namedText) (map[namePlace]map[string]int, error) {
 	places := map[namePlace]map[string]int{}
 	for _, t := range named {
 		d := trial.match(t.body)
-		_, _, hasCode := template.FindCode(t.text) // The draft's class would miss a long code.
+		hasCode := template.DoubtfulCode.In(t.text) // The draft's class would miss a long code.
 		if d == nil || hasCode {
 			continue
 		}

@@ -39,7 +39,7 @@ func mineByClass(texts []string) []cluster {
 	for _, text := range texts {
 		_, _, optOut := template.FindOptOut(text)
 		if optOut {
-			_, _, code := template.FindCode(text)
+			code := template.DoubtfulCode.In(text)
 			optOut = !code
 		}
 		if !optOut {

@@ -195,7 +195,7 @@ func refusedValue(err error) *template.NoMatch {
 // the template's class would not handle.
 func hidesOtherClass(t *Template, match template.Match) bool {
 	for _, value := range valuesOf(match.Params) {
-		_, _, code := template.FindCode(value)
+		code := template.DoubtfulCode.In(value)
 		_, _, optOut := template.FindOptOut(value)
 		if code && t.Class != configs.ClassOTP || optOut && t.Class != configs.ClassPromotion {
 			return true

@@ -96,7 +96,7 @@ func (f *finder) describe(g *Group, o *Offer) {
 				o.Amounts = append(o.Amounts, v.Name)
 			}
 		}
-		_, _, hasCode := template.FindCode(t.Text)
+		hasCode := template.DoubtfulCode.In(t.Text)
 		o.GivesCode = hasCode && t.Class == configs.ClassNotice
 		asCode := drafts.Draft{Class: drafts.OTP, ClientText: o.matching.Text}
 		o.KeepOTP = o.GivesCode && drafts.IsDraftName(t.Name) && !asCode.PrefersWhole()
