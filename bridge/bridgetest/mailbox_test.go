@@ -27,7 +27,7 @@ type heard struct {
 }
 
 // listen binds a receiver that responds to every enquire_link. The function "answer" chooses
-// the response to each deliver_sm.
+// the response to each deliver_sm. The id of an incoming message is "PHONE:TEXT".
 func (r *rig) listen(account string, answer func(id string) (smpp.Status, bool)) *listener {
 	r.t.Helper()
 	conn, err := r.listener.Dial()
@@ -69,14 +69,14 @@ func (l *listener) take(h smpp.Header, body []byte) []byte {
 		if m.Decode(body) != nil {
 			return nil
 		}
-		r, err := smpp.ParseReceipt(m.ShortMessage, time.UTC)
-		if err != nil {
-			return nil
+		id := m.SourceAddr + ":" + string(m.ShortMessage)
+		if r, err := smpp.ParseReceipt(m.ShortMessage, time.UTC); err == nil {
+			id = r.MessageID
 		}
 		l.mu.Lock()
 		defer l.mu.Unlock()
-		l.got = append(l.got, heard{r.MessageID, time.Now()})
-		if st, ok := l.answer(r.MessageID); ok {
+		l.got = append(l.got, heard{id, time.Now()})
+		if st, ok := l.answer(id); ok {
 			return smpp.Append(nil, st, h.Sequence, &smpp.DeliverSMResp{})
 		}
 	}

@@ -8,6 +8,7 @@
 //	worker.go   limits the concurrent POSTs, and removes acknowledged events from the outbox
 //	window.go   adapts that limit to the receiver's answer time
 //	queue.go    chooses the next event, and schedules retries
+//	turns.go    keeps a phone's replies in order
 //	event.go    builds the id and the body of an event
 //	post.go     signs and sends one request, and classifies its result
 //	metrics.go  counts POSTs, and reports waiting events

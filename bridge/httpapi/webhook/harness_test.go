@@ -6,7 +6,6 @@ import (
 	"io"
 	"net"
 	"net/http"
-	"slices"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -60,6 +59,7 @@ type rig struct {
 	key      accountkey.Key // signing key of the account "web"
 	stop     func()         // ends the leadership
 	registry *prometheus.Registry
+	phones   int64 // used by queue
 	mu       sync.Mutex
 	posts    []post // guarded by mu
 	// work runs before each response, if it is set. Set it before the first event is queued.
@@ -161,10 +161,15 @@ func (r *rig) newKey(account string) accountkey.Key {
 	return key
 }
 
-// queue stores n incoming SMS for delivery to the account's webhook.
+// queue stores n incoming SMS for delivery to the account's webhook, each from another phone.
 func (r *rig) queue(account, text string, n int) {
-	item := store.IncomingItem{Account: account, Source: store.Address{Addr: "13800138000"}, Dest: store.Address{Addr: "1234"}, Text: text}
-	r.apply(&store.Incoming{Items: slices.Repeat([]store.IncomingItem{item}, n)})
+	cmd := &store.Incoming{}
+	for range n {
+		phone := store.Address{Addr: fmt.Sprint(13800138000 + r.phones)}
+		r.phones++
+		cmd.Items = append(cmd.Items, store.IncomingItem{Account: account, Source: phone, Dest: store.Address{Addr: "1234"}, Text: text})
+	}
+	r.apply(cmd)
 }
 
 func (r *rig) waiting(account string) int { return store.OutboxSize(r.node.Store, account) }

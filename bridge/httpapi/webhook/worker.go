@@ -61,7 +61,7 @@ type result struct {
 func newWorker(p *Poster, account string) *worker {
 	return &worker{
 		Poster: p, account: account, wake: make(chan struct{}, 1), results: make(chan result),
-		queue: queue{node: p.node, account: account, taken: make(map[uint64]bool)},
+		queue: queue{node: p.node, account: account, taken: make(map[uint64]bool), turns: make(map[string]*turn)},
 	}
 }
 
@@ -195,6 +195,7 @@ func (w *worker) adapt(r result) {
 
 func (w *worker) noteSuccess(entry *store.Receipt) {
 	w.received = append(w.received, entry.Seq)
+	w.queue.endTurn(entry)
 	w.failures, w.failedSeqs, w.pausedUntil = 0, nil, time.Time{}
 	w.metrics.posts.WithLabelValues(resultReceived).Inc()
 	w.metrics.lag.Observe(w.age(entry).Seconds())

@@ -22,6 +22,7 @@
 //     push_kinds.go distinguishes reports, incoming messages and review results.
 //   - queue.go and queue_read.go read reports and incoming messages from a message queue.
 //     queue_client.go calls the message service, and queue_token.go fetches its credentials.
+//     queue_replies.go restores the order of the incoming messages that concurrent polls have received.
 //   - credentials.go, keyfile.go and chain.go provide AccessKeys. credentials_instance.go and
 //     credentials_sts.go fetch a role's credentials, and credentials_temporary.go renews them.
 //   - site.go lets package aliyunintl use the Client for Alibaba Cloud's international API.

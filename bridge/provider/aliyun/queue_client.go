@@ -40,6 +40,7 @@ type queueMessage struct {
 	MessageBody   string
 	ReceiptHandle string
 	DequeueCount  int
+	EnqueueTime   int64 // in Unix ms
 }
 
 // A queueClient reads one queue of the message service.
