@@ -27,3 +27,18 @@ func TestHashOfLargeCommandsIsStable(t *testing.T) {
 		}
 	}
 }
+
+// The hash is the one that release 0.24.0 computes.
+func TestHashOfIncomingMessagesIsStable(t *testing.T) {
+	const want uint64 = 0x25d2618d0d97b436
+	h := newHarness(t)
+	h.apply(&Raise{Version: 16})
+	h.hear(heard("shop", 1, 1000), heard("shop", 1, 1000), heard("shop", 0, 1000), heard(NoOwner, 2, 0))
+	h.now += 2000
+	h.hear(heard("shop", 1, 1000))
+	h.apply(&Delivered{Account: "shop", Seqs: []uint64{1, 2}, Statuses: []uint32{0x65, 0}})
+	h.apply(&Mark{})
+	if got := h.machine.meta.hash; got != want {
+		t.Errorf("hash = %#x, want %#x", got, want)
+	}
+}
