@@ -140,3 +140,27 @@ func TestBelowTheRepliesVersionNothingIsOverlooked(t *testing.T) {
 		wantValue(t, "deleted replies", r.metric("incoming_deliveries_total", "result=deleted"), 1)
 	})
 }
+
+func TestUncollectedRepliesAreCountedFor72Hours(t *testing.T) {
+	inIncomingRig(t, func(t *testing.T, r *rig) {
+		want := func(when, counts string) {
+			t.Helper()
+			pass(20 * time.Second)
+			got := fmt.Sprintf("%v late, %v held, %v expired", r.metric("account_replies_late", "account=bank"),
+				r.metric("incoming_held"), r.metric("incoming_deliveries_total", "result=expired"))
+			wantValue(t, "replies "+when, got, counts)
+		}
+		r.comes(up("refused"), up("waits"))
+		want("at first", "0 late, 0 held, 0 expired")
+		r.jump(1, time.Hour)
+		want("after an hour", "2 late, 0 held, 0 expired")
+		e := r.bind("bank", smpp.Receiver)
+		e.hears(0x65)
+		e.incoming()
+		e.Close()
+		r.jump(1, 70*time.Hour)
+		want("after 71 hours", "1 late, 1 held, 0 expired")
+		r.jump(1, time.Hour)
+		want("after 72 hours", "0 late, 0 held, 2 expired")
+	})
+}

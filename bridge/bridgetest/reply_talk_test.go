@@ -19,7 +19,7 @@ import (
 
 var (
 	writePattern = stepPattern{"write", "2 3 4", "reversed -"} // the order within the provider's batch
-	// A client's habit concerns the first of the person's replies that it sees. Only "busy" and "leaves" end by themselves.
+	// A client's habit concerns the first numbered reply that it sees. Only "busy" and "leaves" end by themselves.
 	collectPattern = stepPattern{"collect", "takes busy busy leaves refuses refuses stuck silent", "two-binds - -"}
 	handPattern    = stepPattern{"hand", "a b c"} // the operator passes on all that the list has
 	expirePattern  = stepPattern{"expire"}
@@ -59,7 +59,7 @@ type sceneVisit struct {
 
 // answer is the client's response to one of the person's replies.
 func (v *sceneVisit) answer(text string) (status smpp.Status, responds bool) {
-	if v.first == "" {
+	if v.first == "" && strings.HasPrefix(text, "no.") { // Other texts can occur twice.
 		v.first = text
 	}
 	if text == v.first && !slices.Contains(v.taken, text) {

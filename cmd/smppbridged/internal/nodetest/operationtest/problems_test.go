@@ -71,6 +71,26 @@ func TestProblemsNameTheAccountWhoseReceiptsWait(t *testing.T) {
 	})
 }
 
+// The node's alert and the gauge of Prometheus's rule must agree.
+func TestWaitingReplyIsNoWaitingReceipt(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		s := StartSystem(t, OwnsNumbers)
+		s.PushIncoming(`{"phone_number":"` + Phone + `","content":"hi","dest_code":"10690","sequence_id":1}`)
+		later := problems.New(problems.Options{Cluster: sevenHoursLater{s.Cluster}, Store: s.Store, Metrics: s.Registry, Pauses: s.Bridge.Pauses, Policy: s.PolicyInUse.Load})
+		want := func(hasReceipt bool) {
+			t.Helper()
+			time.Sleep(time.Minute)
+			list, err := later.List(t.Context())
+			Want(t, "error", err, nil)
+			Want(t, "the node's alert", ListsProblem(list, "ReceiptsWait", "test"), hasReceipt)
+			Want(t, "the rule's gauge counts", s.Gauge("smppbridge_bridge_receipts_oldest_seconds") > 0, hasReceipt)
+		}
+		want(false)
+		s.Bind("test", smpp.Transmitter).MustSubmit(Phone, "hello")
+		want(true)
+	})
+}
+
 func TestRoutesPagePausesAndResumes(t *testing.T) {
 	InFakeTime(t, func(t *testing.T) {
 		s := StartSystem(t)

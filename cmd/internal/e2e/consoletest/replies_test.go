@@ -1,0 +1,42 @@
+package consoletest
+
+import (
+	"net/http"
+	"strings"
+	"testing"
+)
+
+func TestOperatorPassesOnOneReplyAndHandlesAnother(t *testing.T) {
+	withANode(t, func(t *testing.T, b *browser, n *node) {
+		b.resize(375)
+		replies := `[{"phone_number":"13700000001","content":"请改到周五","dest_code":"77"},{"phone_number":"13700000002","content":"谢谢","dest_code":"77"}]`
+		resp, err := http.Post("http://"+n.Addr("simulator")+"/sim/incoming", "application/json", strings.NewReader(replies))
+		must(t, err)
+		must(t, resp.Body.Close())
+		await(t, func() error {
+			b.open(n.console() + "/messages/replies")
+			return b.find("#states", b.say("Held for an operator (2)", "等待人工处理 (2)"))
+		})
+		b.follow("#uncollected button", b.say("Show numbers and texts", "查看号码和内容"))
+
+		pass := b.say("Pass on", "转交")
+		b.openPanel(pass)
+		eval[string](b, `document.querySelector('details[open] select').value = 'test'`)
+		b.checkForm()
+		b.follow(confirmButton, pass)
+		b.see("[role=status]", b.say("passed on to test", "已转交给 test"))
+		b.see("#uncollected", "1370000000") // The list keeps its full numbers.
+		b.inspect()
+
+		handle := b.say("Mark as handled", "标记为已处理")
+		b.openPanel(handle)
+		b.follow(confirmButton, handle)
+		b.see("[role=status]", b.say("marked as handled", "已标记为已处理"))
+
+		b.open(n.console() + "/accounts/test")
+		b.inspect()
+		b.follow("main a", b.say("1 uncollected", "1 条未接收"))
+		b.see("#uncollected", b.say("Waits for the account test", "等待账号 test 接收"))
+		b.inspect()
+	})
+}
