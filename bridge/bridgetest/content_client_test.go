@@ -16,6 +16,17 @@ import (
 // A contentValue is a value as the client writes it, and as its variable converts or shortens it.
 type contentValue struct{ written, converted string }
 
+// amountMark ends an amount in a variable of the default kind. Only Alibaba Cloud's China site gets it without commas.
+const amountMark = ".75"
+
+func (v contentValue) sentBy(route string) string {
+	isChinaSite := !slices.Contains([]string{"tencent", "smsc", "intl"}, route)
+	if isChinaSite && strings.HasSuffix(v.converted, amountMark) {
+		return strings.ReplaceAll(v.converted, ",", "")
+	}
+	return v.converted
+}
+
 // A contentSubmit is what the client has asked for one phone.
 type contentSubmit struct {
 	sceneStep
@@ -44,6 +55,9 @@ func valueFor(step sceneStep, kind string, place slot, serial int) contentValue 
 		return contentValue{digits + "号磁盘的剩余空间已经低于阈值", digits + "号磁盘的剩…"}
 	case kind == "code" && step.has("wide"):
 		return contentValue{strings.Map(func(digit rune) rune { return digit - '0' + '０' }, digits), digits}
+	case kind == "transfer" && step.has("wide"):
+		amount := digits[:3] + "," + digits[3:] + amountMark
+		return contentValue{amount, amount}
 	case kind == "visit", kind == "many":
 		// The choice depends only on the step and the slot, so that a shrunk scene repeats it.
 		odd := oddValues[(len(strings.Join(step, ""))+int([]rune(place.label)[0]))%len(oddValues)]

@@ -122,7 +122,7 @@ func (s *contentStage) judge(m *contentSubmit, sms contentSMS) {
 		if withoutSignature(sms.text) != "告警："+withoutSignature(m.sentence) {
 			s.verdict[lawOfValues] = detail
 		}
-	case !s.hasValuesInSlots(m, sms.text):
+	case !s.hasValuesInSlots(m, sms.route, sms.text):
 		s.verdict[lawOfValues] = detail
 	}
 	if !s.hasRightSignature(m, sms.text) {
@@ -137,9 +137,9 @@ func withoutSignature(text string) string {
 	return text
 }
 
-func (s *contentStage) hasValuesInSlots(m *contentSubmit, text string) bool {
+func (s *contentStage) hasValuesInSlots(m *contentSubmit, route, text string) bool {
 	for label, value := range m.values {
-		if !strings.Contains(text, label+value.converted+"；") {
+		if !strings.Contains(text, label+value.sentBy(route)+"；") {
 			return false
 		}
 	}
