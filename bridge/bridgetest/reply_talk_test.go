@@ -18,7 +18,7 @@ import (
 // clients come to collect. It follows the probes, so it changes nothing that the other laws judge.
 
 var (
-	writePattern = stepPattern{"write", "2 3 4", "reversed -"} // the order within the provider's batch
+	writePattern = stepPattern{"write", "2 3 4", "a b c", "unsigned - - -", "reversed -"} // "reversed" is the order within the provider's batch
 	// A client's habit concerns the first numbered reply that it sees. Only "busy" and "leaves" end by themselves.
 	collectPattern = stepPattern{"collect", "takes busy busy leaves refuses refuses stuck silent", "two-binds - -"}
 	handPattern    = stepPattern{"hand", "a b c"} // the operator passes on all that the list has
@@ -146,14 +146,20 @@ func (s *stage) uncollected() []delivery.Reply {
 	return slices.DeleteFunc(list, func(r delivery.Reply) bool { return r.Phone != s.phone })
 }
 
-// writeNumbered forwards several replies in one batch. They were written a second apart.
+// writeNumbered forwards several replies in one batch. They were written a second apart, and have
+// the signature of an account. Without one, they are usually held.
 func (s *stage) writeNumbered(step sceneStep) {
 	count, _ := strconv.Atoi(step.oneOf("2", "3", "4"))
+	var signature string
+	if !step.has("unsigned") {
+		signature = s.site.signature(step.oneOf(sceneAccounts...))
+	}
 	var batch []provider.IncomingMessage
 	for i := range count {
 		s.history.talk.written++
 		batch = append(batch, provider.IncomingMessage{
-			Phone: s.phone, Text: fmt.Sprint("no.", s.history.talk.written), SentAt: s.node.Now().Add(time.Duration(i-count) * time.Second),
+			Phone: s.phone, SignName: signature, Text: fmt.Sprint("no.", s.history.talk.written),
+			SentAt: s.node.Now().Add(time.Duration(i-count) * time.Second),
 		})
 	}
 	if step.has("reversed") {
