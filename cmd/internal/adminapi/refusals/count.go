@@ -64,6 +64,9 @@ type Group struct {
 	Count   int64     `json:"count"`
 	First   time.Time `json:"first"`
 	Last    time.Time `json:"last"`
+	// Cured is set for about a day if the policy has since removed the cause: a limit, or a template or
+	// signature that the account was not allowed to use.
+	Cured bool `json:"cured,omitempty"`
 }
 
 // A Bar counts the refusals of the minute, hour or day that begins at At.
@@ -259,7 +262,7 @@ func (t *Tally) countLocal(_ context.Context, s search) (items []item, _ error) 
 		}
 		t.mu.Unlock()
 		if sum.count > 0 {
-			items = append(items, item{Group: &Group{h.account, h.reason, class, sum.count, utc(sum.first), utc(sum.last)}})
+			items = append(items, item{Group: &Group{Account: h.account, Reason: h.reason, Class: class, Count: sum.count, First: utc(sum.first), Last: utc(sum.last)}})
 		}
 	}
 	for i, sum := range bars {

@@ -55,9 +55,11 @@ func (k *ranking) rank(r *request, kind string, period journal.Filter, problems 
 		}
 	}
 	for _, p := range problems {
-		if row := byName[p.Object]; row != nil && p.Kind == kind {
-			row.Status = cmp.Or(row.Status, "problems."+p.Severity)
-			row.Serious = row.Serious || p.Severity == adminapi.SeveritySerious
+		for _, name := range p.Objects() {
+			if row := byName[name]; row != nil && p.Kind == kind {
+				row.Status = cmp.Or(row.Status, "problems."+p.Severity)
+				row.Serious = row.Serious || p.Severity == adminapi.SeveritySerious
+			}
 		}
 	}
 	for _, row := range k.Rows {

@@ -13,6 +13,7 @@
 //	monitor.go  combines the members' samples into findings
 //	track.go    follows each finding, and makes problems of them
 //	lasting.go  decides when a lasting problem ends
+//	causes.go   ends the problems whose cause is gone, and joins those of one signature
 //	records.go  keeps such problems across restarts and elections
 //	sampler.go  samples this node's metrics
 //	state.go    finds problems in the member list and the replicated state

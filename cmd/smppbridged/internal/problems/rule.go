@@ -55,6 +55,7 @@ type finding struct {
 	// These fields matter for a lasting problem.
 	failed    time.Time // time of the last failure, or an estimate
 	attempted time.Time // the latest time that the streak's LastFailure has shown
+	searched  time.Time // when the journal was last searched for deliveries
 	withdrawn bool      // the leader has just removed its record
 }
 
