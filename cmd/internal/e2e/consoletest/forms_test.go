@@ -182,6 +182,8 @@ func TestOperatorChangesSettingsAndAddsATemplate(t *testing.T) {
 		b.see("main", b.say("may use it: bank.", "可使用该模板的账号：bank"))
 		b.fits()
 		b.confirm(b.say("Undo", "撤回"))
+		b.see("main", b.say("SMS_100000004 is removed", "SMS_100000004 会被删除"))
+		b.follow("main button", b.say("Restore version", "恢复"))
 		if _, got, _ := strings.Cut(n.ctl("policy", "show"), "\n"); !strings.HasSuffix(without, got) {
 			t.Errorf("policy after the undo:\n%s", got)
 		}
