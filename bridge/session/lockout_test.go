@@ -85,25 +85,31 @@ func TestGuessesDoNotPushRightPasswordsOut(t *testing.T) {
 // When a password changes during a list, a node with many processors hashes the old one many times at once.
 func TestConcurrentRequestsWithOneWrongPasswordCountOnce(t *testing.T) {
 	const requests = 32
-	p := newPasswords(requests)
-	var hashing, done sync.WaitGroup
-	hashing.Add(requests)
-	p.compare = func(string, string) (bool, error) {
-		hashing.Done()
-		hashing.Wait()
-		return false, nil
-	}
-	var counted atomic.Int32
-	for range requests {
-		done.Go(func() {
-			if fresh, _ := p.verify(t.Context(), attempt{hash: "h", password: "old", allowed: func() error { return nil }}); fresh {
-				counted.Add(1)
-			}
-		})
-	}
-	done.Wait()
-	if counted.Load() != 1 {
-		t.Errorf("%d requests count towards a lockout, want 1", counted.Load())
+	for _, oldHash := range []string{"", "previous"} {
+		p := newPasswords(requests)
+		hashing := map[string]*sync.WaitGroup{"current": {}, "previous": {}}
+		for _, all := range hashing {
+			all.Add(requests)
+		}
+		p.compare = func(_, hash string) (bool, error) {
+			hashing[hash].Done()
+			hashing[hash].Wait()
+			return false, nil
+		}
+		a := attempt{hash: "current", oldHash: oldHash, password: "wrong", allowed: func() error { return nil }}
+		var done sync.WaitGroup
+		var counted atomic.Int32
+		for range requests {
+			done.Go(func() {
+				if fresh, _ := p.verify(t.Context(), a); fresh {
+					counted.Add(1)
+				}
+			})
+		}
+		done.Wait()
+		if counted.Load() != 1 {
+			t.Errorf("with the old hash %q, %d requests count towards a lockout, want 1", oldHash, counted.Load())
+		}
 	}
 }
 

@@ -92,9 +92,7 @@ func (p *passwords) verify(ctx context.Context, a attempt) (fresh bool, err erro
 	}
 	right, fresh, err := p.matches(a.hash, a.password)
 	if err == nil && !right && a.oldHash != "" {
-		var freshForOld bool
-		right, freshForOld, err = p.matches(a.oldHash, a.password)
-		fresh = fresh || freshForOld
+		right, _, err = p.matches(a.oldHash, a.password)
 	}
 	if err != nil {
 		return false, fmt.Errorf("verify password: %w", err)
