@@ -47,6 +47,16 @@ func TestTooManyLines(t *testing.T) {
 	}
 }
 
+func TestTooManyRows(t *testing.T) {
+	if testing.Short() {
+		t.Skip("needs much memory")
+	}
+	rows := `<row><c><v>13512340000</v></c></row>` + strings.Repeat(`<row><c><v>1</v></c></row>`, maxLines)
+	if _, err := ReadRecords(rawWorkbook(t, rows, ""), Options{}); !errors.Is(err, errManyLines) {
+		t.Errorf("error = %v, want %v", err, errManyLines)
+	}
+}
+
 // rawWorkbook returns an .xlsx file with the XML of its rows and shared texts.
 func rawWorkbook(t *testing.T, rows, texts string) []byte {
 	const kinds = "http://schemas.openxmlformats.org/officeDocument/2006/relationships"
