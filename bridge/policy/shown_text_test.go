@@ -15,10 +15,11 @@ var secretWordings = []string{
 	"您的初始密码是${a}，请登录后修改。", "密码${a}", "您的登录密码已重置为${a}。", "临时密码（24小时有效）：${a}", "门锁密码已更新为*${a}#。", "口令${a}点击登录",
 	"${a}是您的密码", "${a}（登录密码）", "【${a}】为查询密码", "${a}为您在青禾医院的验证码", "您的确认码是${a}，工作人员不会向您索要验证码。", "授权码${a}，详询96120",
 	"Your password has been reset to ${a}.", "PIN:${a}", "${a} is your password", "Password ${a} for Anna", "Password:\n${a}",
+	"密码已重置，请使用${a}登录", "登录口令已重置，请使用${a}登录，勿泄露验证码", "Use ${a}. That is your password.", "支付码为${a}日内有效", "Your PIN is set at ${a}",
 }
 
-// In these, the value is far from its name. A date or an amount would be shown there.
-var distantWordings = []string{"密码已重置，请使用${a}登录", "验证码仅用于本次签约，如同意请告知柜员${a}。", "Use ${a}. That is your password."}
+// In these, the value is far from the name of a verification code. A date or an amount would be shown there, as in a bill.
+var distantWordings = []string{"验证码仅用于本次签约，如同意请告知柜员${a}。"}
 
 // A secretText is a text that the node or the provider has for a message with a secret value.
 type secretText struct {

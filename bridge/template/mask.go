@@ -17,7 +17,8 @@ const asterisks = "****"
 // No list of secrets is complete, so the rule lists what stays:
 //
 //   - The signature and the template's own wording.
-//   - Dates, times and amounts. In a clause with a [SecretWord], the wording must show that they are such.
+//   - Dates, times and amounts. A unit or the wording must show that they are such, if their clause has a
+//     [SecretWord] or the text names a password. They do not stay after that name in its clause.
 //   - Chinese words, words without a digit, and short numbers, unless there is a word for a password or a
 //     one-time code. In a link or a clause with a SecretWord, only the Chinese words stay.
 func (s *Set) Mask(text string, wordings ...string) (masked string, isReadable bool) {
@@ -26,7 +27,7 @@ func (s *Set) Mask(text string, wordings ...string) (masked string, isReadable b
 	if !found { // The signature stands before an opt-out notice.
 		before, body = "", text
 	}
-	m := newMasker(body, hasSecretName(text) || slices.ContainsFunc(wordings, hasSecretName))
+	m := newMasker(body, append([]string{text}, wordings...))
 	for _, value := range valuesOf(body, wordings) {
 		m.maskValue(value)
 	}
@@ -118,15 +119,24 @@ type masker struct {
 	text string
 	// isStrict is true if any characters could be the secret, even Chinese words or punctuation.
 	isStrict bool
+	// hasPassword is true if the secret could also look like a date or an amount.
+	hasPassword bool
 
 	inLink   []bool
 	isNamed  []bool // its clause has a SecretWord
 	isHidden []bool
 }
 
-func newMasker(text string, isStrict bool) *masker {
-	m := &masker{text: text, isStrict: isStrict,
-		inLink: make([]bool, len(text)), isNamed: make([]bool, len(text)), isHidden: make([]bool, len(text))}
+// newMasker returns the masker of a text. Each of the versions of that text can name its secret.
+func newMasker(text string, versions []string) *masker {
+	m := &masker{
+		text:     text,
+		isStrict: slices.ContainsFunc(versions, hasSecretName),
+		inLink:   make([]bool, len(text)),
+		isNamed:  make([]bool, len(text)),
+		isHidden: make([]bool, len(text)),
+	}
+	m.hasPassword = m.isStrict && slices.ContainsFunc(versions, namesPassword)
 	for _, at := range restOfLink.FindAllStringIndex(text, -1) {
 		setAll(m.inLink[at[0]:at[1]], true)
 	}
@@ -135,10 +145,15 @@ func newMasker(text string, isStrict bool) *masker {
 		setAll(m.isNamed[from:end[0]], SecretWord.In(text[from:end[0]]))
 		from = end[0]
 	}
-	if isStrict && !slices.Contains(m.isNamed, true) { // Only another wording names the secret.
+	if m.isStrict && !slices.Contains(m.isNamed, true) { // Only another wording names the secret.
 		setAll(m.isNamed, true)
 	}
 	return m
+}
+
+// namesPassword reports whether a text names a secret other than a verification code, and so one of any shape.
+func namesPassword(text string) bool {
+	return hasSecretName(verificationCode.ReplaceAllString(text, "。"))
 }
 
 func setAll(flags []bool, to bool) {
@@ -158,17 +173,25 @@ func (m *masker) maskValue(v span) {
 	}
 }
 
-// isDateOrAmount judges a whole value with the wording beside it, as in ¥${a}, ${a}元 or 于${a}.
+// contextBytes exceeds the length of a currency or a preposition.
+const contextBytes = 16
+
+// isDateOrAmount judges a value or a word with the wording beside it, as in ¥${a}, ${a}元 or 于${a}.
 func (m *masker) isDateOrAmount(v span) bool {
-	before, value, after := m.text[:v.from], m.text[v.from:v.to], m.text[v.to:]
+	before, value, after := m.text[max(0, v.from-contextBytes):v.from], m.text[v.from:v.to], m.text[v.to:]
 	inContext := finalCurrency.FindString(before) + value + leadingUnit.FindString(after)
 	fitsContext := inContext != value && onePlainPart.MatchString(inContext)
 	isPlain := fitsContext || plainValue.MatchString(value)
 	if !isPlain || m.inLink[v.to-1] {
 		return false
 	}
+	followsPassword := m.isNamed[v.from] && namesPassword(m.text[:v.from])
+	if followsPassword {
+		return false
+	}
+	shapeSuffices := !m.isNamed[v.from] && !m.hasPassword
 	hasUnit := fitsContext || strings.ContainsAny(value, units)
-	return !m.isNamed[v.from] || hasUnit || finalPreposition.MatchString(before)
+	return shapeSuffices || hasUnit || finalPreposition.MatchString(before)
 }
 
 // shortestSecret is the length of the shortest value that could be a secret although the text does not name it.
@@ -180,7 +203,7 @@ func (m *masker) mayBeSecret(w span) bool {
 	case m.inLink[w.to-1], m.isNamed[w.from], m.isNamed[w.to-1]:
 		return true
 	case plainValue.MatchString(word):
-		return false
+		return !m.isDateOrAmount(w)
 	}
 	return m.isStrict || utf8.RuneCountInString(word) >= shortestSecret && strings.ContainsFunc(word, unicode.IsNumber)
 }
@@ -222,6 +245,8 @@ var (
 	restOfLink  = regexp.MustCompile(`(://|\.[[:alpha:]]{2,}(:\d+)?[/?#])[!-~]*`)
 	// clauseEnd ignores ASCII punctuation inside a word, which may be a password.
 	clauseEnd = regexp.MustCompile(`[，。；！？]|[,.;!?][^!-~]|$`)
+
+	verificationCode = regexp.MustCompile(`[验驗][证證][码碼]|(?i:\b(verification code|otp)\b)`)
 
 	plainValue       = regexp.MustCompile(`^` + plainRun + `$`)
 	onePlainPart     = regexp.MustCompile(`^` + plainPart + `$`)
