@@ -9,18 +9,22 @@ import "strings"
 func makesNoGSMWord(octets string) bool {
 	s := spelling(octets)
 	lastExclamation, lastQuestion := strings.LastIndexByte(octets, '!'), strings.LastIndexByte(octets, '?')
+	lastBracket := strings.LastIndexByte(octets, ']')
 	for i := range len(s) {
 		isMisplaced := false
 		switch c := s[i]; {
 		case c == '$': // ¤
 			isMisplaced = true
 		case c == '@': // ¡
-			isMisplaced = s.followsWord(i) || i > lastExclamation
+			isMisplaced = s.followsWord(i) || s.at(i+1) == ' ' || i > lastExclamation
 		case c == '`': // ¿
 			isMisplaced = s.followsWord(i) || i > lastQuestion
 		case c == '_': // §
 			precedesNumber := s.at(i+1) == ' ' || isDigit(s.at(i+1))
 			isMisplaced = s.followsWord(i) || !precedesNumber
+		case c == '[': // Ä
+			opensPair := i < lastBracket && !s.followsWord(i) // No language has both Ä and Ñ.
+			isMisplaced = opensPair || s.isMisplacedLetter(i)
 		case isGSMLetter(c):
 			isMisplaced = s.isMisplacedLetter(i)
 		}

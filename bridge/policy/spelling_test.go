@@ -20,6 +20,10 @@ var noGSMWord = regexp.MustCompile(strings.Join([]string{
 	"\\$|[[:alnum:]][@_`]",
 	// ¡ without !, ¿ without ?, or § without a number
 	"@[^!]*$|`[^?]*$|_($|[^ 0-9])",
+	// ¡ before a space
+	"@ ",
+	// a pair of square brackets
+	`(?s:(^|[^[:alnum:]])\[.*\])`,
 	// ñ without a vowel
 	`[\]}]($|[^AEIOUaeiou])`,
 	// mixed case
@@ -47,7 +51,7 @@ func TestSpellingRuleOnAllShortTexts(t *testing.T) {
 		}
 	}
 	try("")
-	for _, text := range []string{`ab:\b`, `1b:\b`, ` b:\b`} {
+	for _, text := range []string{`ab:\b`, `1b:\b`, ` b:\b`, "[ERROR]Unable to connect", "[DISK FULL]API", "H[KKINEN, MU]OZ", "Sold @ 12.50, thanks!"} {
 		try(text)
 	}
 }
