@@ -4,18 +4,16 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/prometheus/client_golang/prometheus"
-
 	"smppbridge/bridge/operator"
 	"smppbridge/bridge/policy"
+	"smppbridge/bridge/state/scrape"
 	"smppbridge/store"
 )
 
 // awaitedGauges exports the number of awaited replies. It remembers them between scrapes, so it reads the
 // other entries only once for each policy: a mailing can leave thousands of opt-outs.
 type awaitedGauges struct {
-	courier    *Courier
-	held, late *prometheus.Desc
+	courier *Courier
 
 	mu     sync.Mutex
 	policy *policy.Policy          // by which the entries were judged, guarded by mu
@@ -29,24 +27,11 @@ type awaitedKnown struct {
 	due  int      // the awaited replies that need an operator
 }
 
-func newAwaitedGauges(c *Courier) *awaitedGauges {
-	return &awaitedGauges{
-		courier: c,
-		held: prometheus.NewDesc("smppbridge_bridge_incoming_held",
-			"Incoming messages that wait for an operator: they have no account, or its client refused them. Opt-outs and ignored replies do not count.", nil, nil),
-		late: prometheus.NewDesc("smppbridge_bridge_account_replies_late",
-			"Replies that the account has not collected within a minute. Opt-outs and ignored replies do not count. Absent while there are none.", []string{"account"}, nil),
-	}
-}
-
-// Describe implements prometheus.Collector.
-func (g *awaitedGauges) Describe(ch chan<- *prometheus.Desc) {
-	ch <- g.held
-	ch <- g.late
-}
-
-// Collect implements prometheus.Collector.
-func (g *awaitedGauges) Collect(ch chan<- prometheus.Metric) {
+func (g *awaitedGauges) collect(out scrape.Output) {
+	held := out.Gauge("bridge_incoming_held",
+		"Incoming messages that wait for an operator: they have no account, or its client refused them. Opt-outs and ignored replies do not count.")
+	late := out.Gauge("bridge_account_replies_late",
+		"Replies that the account has not collected within a minute. Opt-outs and ignored replies do not count. Absent while there are none.", "account")
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	c := g.courier
@@ -64,10 +49,10 @@ func (g *awaitedGauges) Collect(ch chan<- prometheus.Metric) {
 		found := c.findAwaited(account, before[account])
 		g.known[account] = found
 		if account != store.NoOwner && found.due > 0 {
-			ch <- prometheus.MustNewConstMetric(g.late, prometheus.GaugeValue, float64(found.due), account)
+			late(float64(found.due), account)
 		}
 	}
-	ch <- prometheus.MustNewConstMetric(g.held, prometheus.GaugeValue, float64(g.known[store.NoOwner].due))
+	held(float64(g.known[store.NoOwner].due))
 }
 
 // findAwaited reads the replies that were awaited before, and the entries that are new.
