@@ -23,7 +23,7 @@ func (n *Node) StartElection() error {
 	return n.trans.TimeoutNow(id, addr, req, &raft.TimeoutNowResponse{})
 }
 
-// SubjectLeaderGone is the request that older members do not know.
+// SubjectLeaderGone asks a follower whether its leader is gone.
 const SubjectLeaderGone = subjectLeaderGone
 
 // Silence returns how long n has not heard from a leader.

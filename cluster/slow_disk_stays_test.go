@@ -2,7 +2,6 @@ package cluster_test
 
 import (
 	"context"
-	"errors"
 	"testing"
 	"time"
 
@@ -12,7 +11,6 @@ import (
 
 func TestSlowLeaderStays(t *testing.T) {
 	const long = 15 * time.Second
-	refuse := func(context.Context, string, []byte) ([]byte, error) { return nil, errors.New("unknown subject") }
 	for name, tt := range map[string]struct {
 		nodes int
 		play  func(s *diskSite)
@@ -72,11 +70,6 @@ func TestSlowLeaderStays(t *testing.T) {
 				time.Sleep(100 * time.Millisecond)
 				return make([]byte, 8), nil
 			})
-			time.Sleep(long)
-		}},
-		"a follower runs an older release": {3, func(s *diskSite) {
-			s.Node(2).Answer(cluster.SubjectDiskDelay, refuse)
-			s.disks[0].slow(hangs)
 			time.Sleep(long)
 		}},
 		"a follower catches up by snapshot": {3, func(s *diskSite) {

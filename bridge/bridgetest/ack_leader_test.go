@@ -106,7 +106,7 @@ func TestFrozenNodeClosesTheSessionWithoutADecision(t *testing.T) {
 		answer string
 		err    error
 	}{
-		"an older leader":     {err: errors.New("unknown subject")},
+		"an error":            {err: errors.New("refused")},
 		"a malformed answer":  {answer: `{"1":{"ack":1,"err":33}}`},
 		"an unknown decision": {answer: `{"1":{"ack":6}}`},
 		"pending":             {answer: `{"1":{"ack":0}}`},

@@ -12,7 +12,7 @@ func TestVariablesAreComparedWithThoseOfACall(t *testing.T) {
 	renamed.ApprovedNames = map[string]string{"place": "site"}
 	shortened.ApprovedText = "请到${place}"
 	ordered.Tencent.Vars = []string{"place"}
-	const china, intl, tencent = "", configs.KindAliyunIntl, configs.KindTencent
+	const china, tencent = "", configs.KindTencent
 	for _, tt := range []struct {
 		kind     string
 		template configs.Template
@@ -25,9 +25,8 @@ func TestVariablesAreComparedWithThoseOfACall(t *testing.T) {
 		{china, renamed, "${name}到${site}", true},
 		{china, renamed, "${name}到${place}", false},
 		{china, shortened, "${name}到${place}", false},
-		{intl, renamed, "${name}到${place}", true},
-		{intl, renamed, "${name}到${site}", false},
-		{intl, shortened, "${name}到${place}", true},
+		{china, plain, "${name}到${place}，谢谢${name}", true},
+		{china, plain, "${name}到${place}{1}＄｛room｝", true},
 		{tencent, plain, "{2}等{1}", true},
 		{tencent, plain, "{1}到{2}，{1}", true},
 		{tencent, plain, "{1}到{2}{3}", false},

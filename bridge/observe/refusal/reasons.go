@@ -32,7 +32,7 @@ var (
 	ListTooLarge     = Reason{"list_too_large", smpp.StatusInvNumDests, "The list is larger than a whole window, quota or cap, so that limit must be raised."}
 	RefReused        = Reason{"ref_reused", smpp.StatusReplaceFail, "The number already has another text or time with this ref."}
 	NumberNotAllowed = Reason{"number_not_allowed", smpp.StatusInvDstAdr, "The number has a missing or extra digit, or the template must not be sent to its country."}
-	Withdrawn        = Reason{"template_withdrawn", smpp.StatusInvDftMsgID, "The provider does not have the template or the signature."}
+	Withdrawn        = Reason{"template_withdrawn", smpp.StatusInvDftMsgID, "The provider does not have the template with these variables, or the signature."}
 	AccountRemoved   = Reason{"account_removed", smpp.StatusSubmitFail, "The account is no longer in the policy."}
 	SendFailed       = Reason{"send_failed", smpp.StatusSubmitFail, "The message failed while its response waited for the provider."}
 )

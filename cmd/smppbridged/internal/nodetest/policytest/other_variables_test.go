@@ -1,6 +1,7 @@
 package policytest
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -28,5 +29,23 @@ func TestMessagesWaitWhileTheVariablesDiffer(t *testing.T) {
 		Want(t, "receipt", esme.Receipt(id).State, smpp.StateDelivered)
 		time.Sleep(time.Minute)
 		WantTexts(t, root.Expect(200, "GET /v1/problems").Body, `"problems": []`)
+	})
+}
+
+func TestOtherVariablesAreRefusedLikeAWithdrawnTemplate(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		s := startBacklogSite(t)
+		root := RootOf(s.System)
+		root.Expect(200, "POST /v1/catalog/refresh")
+		doc := s.edited(visitWording+`"`, visitWording+`", approved_text: "请到${dept}就诊。"`)
+		doc = strings.Replace(doc, "notice: {", "notice: {on_withdrawn: refuse, ", 1)
+		Want(t, "error", s.PutPolicy(t.Context(), []byte(doc)), nil)
+		time.Sleep(time.Second)
+		status, _ := s.Bind("test", smpp.Transmitter).Submit(Phone, visitText)
+		Want(t, "status", status, smpp.StatusInvDftMsgID)
+		time.Sleep(20 * time.Second)
+
+		s.user().Browse(200, "/accounts/test").Shows("or the variables differ")
+		s.user().Browse(200, "/templates/SMS_5").Shows("lacks a variable")
 	})
 }
