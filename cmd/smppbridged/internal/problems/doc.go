@@ -17,6 +17,7 @@
 //	records.go  keeps such problems across restarts and elections
 //	sampler.go  samples this node's metrics
 //	state.go    finds problems in the member list and the replicated state
+//	variables.go names the template whose variables differ
 //	links.go    finds the missing links between members
 //	rule.go     selects the catalogue's conditions, which this package calls rules
 package problems

@@ -23,7 +23,8 @@ func TestMessagesWaitWhileTheVariablesDiffer(t *testing.T) {
 		time.Sleep(20 * time.Second)
 
 		s.user().Browse(200, "/messages/"+id).Shows("variables in the policy do not fit", "!not approved")
-		WantTexts(t, root.Expect(200, "GET /v1/problems").Body, "SmppbridgeTemplateVariablesDiffer", "!SmppbridgeTemplateWithdrawn")
+		WantTexts(t, root.Expect(200, "GET /v1/problems").Body, "SmppbridgeTemplateVariablesDiffer", "!SmppbridgeTemplateWithdrawn",
+			"SMS_5", "${dept}", "${room}")
 
 		PostPolicy(s.System, adminapi.PolicyRequest{Document: s.reworded(visitRenamed)}, 200)
 		Want(t, "receipt", esme.Receipt(id).State, smpp.StateDelivered)
