@@ -10,6 +10,7 @@ import (
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/smppbridged/internal/node"
 	. "smppbridge/cmd/smppbridged/internal/nodetest"
+	"smppbridge/configs"
 	"smppbridge/smpp"
 )
 
@@ -31,14 +32,11 @@ func TestCuredRefusalIsNoProblem(t *testing.T) {
 			var group ChatGroup
 			s := startParcelSite(t, group.Connect(t), postsAsUsual)
 			set := func(setting string, wait time.Duration) {
-				s.user.Expect(200, `POST /v1/accounts/test/settings {"settings":{`+setting+`}}`)
+				s.set(setting)
 				Wait(t, t.Context(), wait)
 			}
 			set(tt.cause, 0)
-			for i := range 12 {
-				s.esme.Submit(keptPhone(i), tt.text, func(m *smpp.SubmitSM) { m.RegisteredDelivery = 0 })
-				Wait(t, t.Context(), time.Second)
-			}
+			s.offer(tt.text)
 			set(`"binds":"4"`, 3*time.Minute)
 			Want(t, "problems after another change", len(problemsNamed(s.System, "AccountRefused")), 1)
 			s.user.Browse(200, "/accounts/test").Shows("verdict bad")
@@ -53,6 +51,49 @@ func TestCuredRefusalIsNoProblem(t *testing.T) {
 			Want(t, "recovered problems", len(Decoded[adminapi.Problems](s.System, "/v1/problems").Recovered), 0)
 		})
 	}
+}
+
+// set changes settings of the account "test".
+func (s *parcelSite) set(settings string) {
+	s.user.Expect(200, `POST /v1/accounts/test/settings {"settings":{`+settings+`}}`)
+}
+
+// offer submits a text for twelve phones, whatever the responses.
+func (s *parcelSite) offer(text string) {
+	for i := range 12 {
+		s.esme.Submit(keptPhone(i), text, func(m *smpp.SubmitSM) { m.RegisteredDelivery = 0 })
+		Wait(s.T, s.T.Context(), time.Second)
+	}
+}
+
+func TestNewDayCuresNoRefusal(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		year, month, day := time.Now().In(configs.ChinaTime).Date()
+		Wait(t, t.Context(), time.Until(time.Date(year, month, day, 23, 56, 0, 0, configs.ChinaTime)))
+		s := startParcelSite(t)
+		s.set(`"daily_quota":"1"`)
+		s.offer("您好")
+		s.set(`"binds":"4"`)
+		Wait(t, t.Context(), 5*time.Minute)
+		Want(t, "problems with the same quota", len(problemsNamed(s.System, "AccountRefused")), 1)
+		s.set(`"daily_quota":"0"`)
+		Want(t, "problems without a quota", len(problemsNamed(s.System, "AccountRefused")), 0)
+	})
+}
+
+func TestCureOfALaterRefusalLeavesTheProblem(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		s := startParcelSite(t)
+		s.set(`"templates":"SMS_100000001"`)
+		s.offer("您好")
+		Wait(t, t.Context(), 3*time.Minute)
+		s.HangUp()
+		Wait(t, t.Context(), 61*time.Minute)
+		s.Bind("test", smpp.Transmitter).Submit(Phone, "您的包裹已到东门，取件码A1。")
+		Wait(t, t.Context(), 5*time.Second)
+		s.set(`"templates":"SMS_100000001,SMS_11"`)
+		Want(t, "problems", len(problemsNamed(s.System, "AccountRefused")), 1)
+	})
 }
 
 func TestVerdictNamesFrequentFailures(t *testing.T) {
@@ -120,11 +161,7 @@ func TestDeliveriesBeforeARestartEndAProblem(t *testing.T) {
 			}
 			s.submit(3) // Earlier deliveries prove nothing.
 			Wait(t, t.Context(), time.Minute)
-			s.Fault(aliyunsim.Fault{Kind: aliyunsim.FaultBusiness, Action: "SendSms", Code: code, Count: 12})
-			for range 12 {
-				s.call("SMS_11", "place", "pick")
-				Wait(t, t.Context(), time.Second)
-			}
+			s.callAndFail(12, code)
 			Wait(t, t.Context(), 4*time.Minute)
 			restart()
 			Want(t, "problems without a delivery", len(problemsNamed(s.System, alert)), 1)
@@ -136,4 +173,66 @@ func TestDeliveriesBeforeARestartEndAProblem(t *testing.T) {
 			Want(t, "problems after the deliveries", len(problemsNamed(s.System, alert)), 0)
 		})
 	}
+}
+
+// callAndFail makes calls that Alibaba Cloud rejects with a code.
+func (s *parcelSite) callAndFail(count int, code string) {
+	s.Fault(aliyunsim.Fault{Kind: aliyunsim.FaultBusiness, Action: "SendSms", Code: code, Count: count})
+	for range count {
+		s.call("SMS_11", "place", "pick")
+		Wait(s.T, s.T.Context(), time.Second)
+	}
+}
+
+func TestRestartEndsNoProblemWithoutProof(t *testing.T) {
+	for name, tt := range map[string]struct {
+		alert   string
+		history func(*parcelSite)
+	}{
+		"deliveries after an older failure": {"MessagesFail", func(s *parcelSite) {
+			s.callAndFail(1, "isv.TEMPLATE_PARAMS_ILLEGAL")
+			s.submit(20)
+			Wait(s.T, s.T.Context(), 2*time.Minute)
+			s.callAndFail(12, "isv.MOBILE_NUMBER_ILLEGAL")
+		}},
+		"too few deliveries": {"MessagesFail", func(s *parcelSite) {
+			s.callAndFail(12, "isv.TEMPLATE_PARAMS_ILLEGAL")
+			Wait(s.T, s.T.Context(), 4*time.Minute)
+			s.submit(2)
+		}},
+		"dry runs": {"TemplateBlocked", func(s *parcelSite) {
+			s.callAndFail(3, "isv.SMS_TEMPLATE_ILLEGAL")
+			Wait(s.T, s.T.Context(), 2*time.Minute)
+			s.set(`"dry_run":"true"`)
+			s.submit(3)
+		}},
+	} {
+		RunInFakeTime(t, name, func(t *testing.T) {
+			s := startParcelSite(t)
+			tt.history(s)
+			Wait(t, t.Context(), 4*time.Minute)
+			Want(t, "problems before the restart", len(problemsNamed(s.System, tt.alert)), 1)
+			s.HangUp()
+			s.Restart()
+			Wait(t, t.Context(), time.Minute)
+			Want(t, "problems after the restart", len(problemsNamed(s.System, tt.alert)), 1)
+		})
+	}
+}
+
+func TestLimitedUserCountsNoOtherTemplates(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		s := startParcelSite(t)
+		setSignature(s.System, aliyunsim.Audit{Sign: oldSign, Status: aliyunsim.StatusPass, RejectWith: "isv.SIGN_STATE_ILLEGAL"})
+		s.esme.MustSubmit(keptPhone(0), "您好")
+		Wait(t, t.Context(), 15*time.Second)
+		s.esme.MustSubmit(keptPhone(1), "您的包裹已到东门，取件码A1。")
+		Wait(t, t.Context(), 15*time.Second)
+		s.set(`"templates":"SMS_11"`)
+		WantTexts(t, s.user.Expect(200, "GET /v1/problems").Body, "2 templates")
+
+		root := s.user.As(s.user.Expect(200, `POST /v1/users {"name":"root","role":"admin","token":true}`).Field("secret"))
+		secret := root.Expect(200, `POST /v1/users {"name":"li","role":"view","token":true,"accounts":["test"]}`).Field("secret")
+		WantTexts(t, s.user.As(secret).Expect(200, "GET /v1/problems").Body, "TemplateBlocked", "SMS_11", "!SMS_100000003", "!2 templates")
+	})
 }
