@@ -94,7 +94,7 @@ func TestPost(t *testing.T) {
 		closed + feishu:                                "no answer from Feishu",
 		server.URL + wecom + "\n" + secret:             "remove the second line",
 		server.URL + "/" + token:                       "not that of a group robot",
-		strings.Repeat(" ", 4096) + server.URL + wecom: "4096",
+		strings.Repeat(" ", 4096) + server.URL + wecom: "4 KiB",
 		"ftp://127.0.0.1" + ding:                       "https://",
 		"http://127.0.0.1:port" + ding:                 "not a URL",
 		"":                                             "must be the robot's URL",
