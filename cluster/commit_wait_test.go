@@ -11,7 +11,7 @@ import (
 
 // The store computes a command's result before committing the database transaction. For the
 // store commands Accept, Report and Delivered, the caller gets the result at once. Callers of
-// other commands read the store afterwards, so they must wait for the commit. stream_test.go has
+// other commands read the store afterwards, so they must wait for the commit. commit_stream_test.go has
 // the exception for Finish.
 func TestCommandsThatWaitForTheCommit(t *testing.T) {
 	tests := []struct {

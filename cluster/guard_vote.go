@@ -14,7 +14,7 @@ func (s *dataGuard) mayVoteFor(last position) bool {
 
 // A voteGate wraps Raft's transport and refuses the vote requests that this node must not
 // grant. Without the gate, a node that has lost its data would vote for any candidate. The gate also
-// refuses a transfer to a node whose disk is too slow, and filters repeated requests (repeated.go).
+// refuses a transfer to a node whose disk is too slow, and filters repeated requests (raft_repeated.go).
 type voteGate struct {
 	raftTransport
 	dataGuard *dataGuard

@@ -15,7 +15,7 @@ import (
 const commitNotice = 5 * time.Millisecond
 
 // raftTransport wraps Raft's transport with workarounds. They concern hanging pipelines (this file), requests
-// (outgoing.go), retries (retry_peer.go), heartbeats (heartbeat.go) and transfers (transfer_failed.go).
+// (raft_outgoing.go), retries (raft_retry_peer.go), heartbeats (raft_heartbeat.go) and transfers (transfer_failed.go).
 //
 // When a follower rejects entries or a connection ends, Raft stops reading the pipeline's
 // answers but does not close the pipeline. A concurrent AppendEntries call then blocks forever

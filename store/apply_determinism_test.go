@@ -33,7 +33,7 @@ func allowedImports() []string {
 	return []string{
 		"bytes", "cmp", "crypto/sha256", "encoding/binary", "errors", "fmt", "hash/crc32", "io", "iter", "log/slog", "math", "math/bits", "os",
 		"path/filepath", "slices", "sort", "strconv", "strings", "sync", "sync/atomic", "syscall", "time", "go.etcd.io/bbolt", "go.etcd.io/bbolt/errors",
-		"runtime/debug", "golang.org/x/sys/unix", // pages.go maps the file, and survives a read error
+		"runtime/debug", "golang.org/x/sys/unix", // file_pages.go maps the file, and survives a read error
 		"smppbridge/store/errcode", // constants
 		"smppbridge/store/internal/multimap", "smppbridge/store/internal/prefetch", "smppbridge/store/internal/sharedlock",
 	}

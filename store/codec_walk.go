@@ -17,7 +17,7 @@ import (
 //
 // Never do this to a released type. Existing data would become unreadable, and TestOctets would
 // fail. Instead, add a new command (see the package documentation), or add a field with a flag
-// to Message (message_codec.go).
+// to Message (codec_message.go).
 //
 // While encoding, walk must not change the value, because other goroutines may be reading it.
 type codec struct {
@@ -177,7 +177,7 @@ func length[T any](c *codec, list *[]T, size int) int {
 	return len(*list)
 }
 
-// Messages make up most of the encoded data. For speed, message_codec.go has separate functions
+// Messages make up most of the encoded data. For speed, codec_message.go has separate functions
 // to encode and decode them. The methods message, origin and address call those functions.
 
 // message encodes or decodes a message with a 4-byte length prefix. The field Message.Code is
