@@ -60,7 +60,7 @@ func TestRescheduledResubmitGetsNoCopyOfItsOwn(t *testing.T) {
 				}
 				r.Resume()
 				for _, numbers := range requests {
-					if _, err := r.Again.Resend(t.Context(), numbers, operator.AgainOptions{}); err != nil {
+					if _, err := r.Resender.Resend(t.Context(), numbers, operator.AgainOptions{}); err != nil {
 						t.Fatal(err)
 					}
 				}
@@ -73,7 +73,7 @@ func TestRescheduledResubmitGetsNoCopyOfItsOwn(t *testing.T) {
 
 func (r *rig) resendCount(o operator.AgainOptions, numbers ...store.Number) int {
 	r.t.Helper()
-	result, err := r.Again.Resend(r.t.Context(), numbers, o)
+	result, err := r.Resender.Resend(r.t.Context(), numbers, o)
 	if err != nil {
 		r.t.Fatal(err)
 	}

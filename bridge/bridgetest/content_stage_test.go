@@ -189,7 +189,7 @@ func (s *contentStage) resendFrom(first store.Number) {
 	}
 	last := s.state.Store.LastNumber()
 	for n := first; n <= last; n++ {
-		_, _ = s.Again.Resend(s.t.Context(), []store.Number{n}, operator.AgainOptions{}) // A refusal breaks no law.
+		_, _ = s.Resender.Resend(s.t.Context(), []store.Number{n}, operator.AgainOptions{}) // A refusal breaks no law.
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -207,10 +207,10 @@ func newRig(t *testing.T, version uint64, change []func(*bridge.Config)) *rig {
 	return r
 }
 
-// use makes b the rig's bridge. Its Repeater shows the state and the policy that all steps share.
+// use makes b the rig's bridge. Its Resender shows the state and the policy that all steps share.
 func (r *rig) use(b *bridge.Bridge, cfg bridge.Config) {
 	r.Bridge, r.cfg = b, cfg
-	r.state, r.policy = b.Again.Node, b.Again.Policy
+	r.state, r.policy = b.Resender.Node, b.Resender.Policy
 }
 
 // runSuccessor runs a new bridge on the rig's store, as after a restart. Call stopRun first.

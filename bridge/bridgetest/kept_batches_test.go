@@ -24,7 +24,7 @@ func TestDiscardCoversAnyNumberOfDuplicates(t *testing.T) {
 			other := e.accepted(labText, phoneOf(1))
 			r.discard(1, all[count-1])
 			r.putKept("", labTemplate)
-			r.Again.Kept = keptlist.New(r.state, r.policy, retention) // as after a restart
+			r.Resender.Kept = keptlist.New(r.state, r.policy, retention) // as after a restart
 			r.wantStates(strings.Repeat("discarded/discarded= ", count-1) + "discarded/discarded can_be_sent")
 			for _, n := range all {
 				r.wantResend(button, "0 map[discarded:1] map[]", n)
@@ -120,7 +120,7 @@ func TestRunningResendChecksEachBatchAgain(t *testing.T) {
 						c.arise(r, e, last)
 					}
 				}}
-				result, err := r.Again.Resend(ctx, append(numbers, last), button)
+				result, err := r.Resender.Resend(ctx, append(numbers, last), button)
 				want := fmt.Sprintf("%d map[%s:1] <nil>", accept.MaxDrafts, c.reason)
 				if c.reason == "" {
 					want = fmt.Sprint(accept.MaxDrafts+1, " map[] <nil>")

@@ -9,9 +9,9 @@ import (
 	"testing"
 	"time"
 
-	"smppbridge/bridge/feature/again"
 	"smppbridge/bridge/feature/deadnumbers"
 	"smppbridge/bridge/feature/keptlist"
+	"smppbridge/bridge/feature/resend"
 	"smppbridge/bridge/operator"
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/provider"
@@ -24,9 +24,9 @@ const retention = 72 * time.Hour
 // button has the options of the console's button.
 var button = operator.AgainOptions{Copies: true}
 
-func (r *rig) keptTexts() []again.KeptText {
+func (r *rig) keptTexts() []resend.KeptText {
 	r.t.Helper()
-	texts, err := r.Again.KeptTexts(r.t.Context(), "lab")
+	texts, err := r.Resender.KeptTexts(r.t.Context(), "lab")
 	if err != nil {
 		r.t.Fatal(err)
 	}
@@ -47,7 +47,7 @@ func (r *rig) wantStates(want string) {
 
 func (r *rig) discard(want int, numbers ...store.Number) {
 	r.t.Helper()
-	if got, err := r.Again.DiscardKept(r.t.Context(), "lab", numbers); got != want || err != nil {
+	if got, err := r.Resender.DiscardKept(r.t.Context(), "lab", numbers); got != want || err != nil {
 		r.t.Fatalf("discard %v: got %d (%v), want %d", numbers, got, err, want)
 	}
 }
@@ -161,7 +161,7 @@ func TestOnlyNamedSignaturesTellRepeatsApart(t *testing.T) {
 		r.wantStates("done can_be_sent can_be_sent can_be_sent can_be_sent")
 
 		r.putSigned("新名", labTemplate) // The copies for the last two phones would now be equal to the named ones.
-		r.Again.Kept = keptlist.New(r.state, r.policy, retention)
+		r.Resender.Kept = keptlist.New(r.state, r.policy, retention)
 		r.wantStates("done can_be_sent under_way can_be_sent= can_be_sent")
 	})
 }
@@ -292,7 +292,7 @@ func TestLongTextsPassTheSameTestForCodes(t *testing.T) {
 			e.accepted(second, phoneOf(i), udh8(1, 2, 2))
 			pass(time.Second)
 			n := r.state.Store.LastNumber()
-			wantValue(t, text+" is listed", slices.ContainsFunc(r.keptTexts(), func(k again.KeptText) bool { return k.Number == n }), isKept)
+			wantValue(t, text+" is listed", slices.ContainsFunc(r.keptTexts(), func(k resend.KeptText) bool { return k.Number == n }), isKept)
 			if !isKept {
 				r.wantResend(button, "0 map[one_time_code:1] map[]", n)
 			}
@@ -392,7 +392,7 @@ func (m *keptModel) press() {
 	var admins sync.WaitGroup
 	for _, numbers := range [][]store.Number{all, all[:m.random.IntN(len(all)+1)]} {
 		admins.Go(func() {
-			if _, err := m.Again.Resend(m.t.Context(), numbers, button); err != nil {
+			if _, err := m.Resender.Resend(m.t.Context(), numbers, button); err != nil {
 				m.t.Error(err)
 			}
 		})
@@ -462,7 +462,7 @@ func (m *keptModel) discardOne() {
 
 // restart drops all that the node remembers of the texts. The metrics keep the first list, like a node
 // that has run all the time.
-func (m *keptModel) restart() { m.Again.Kept = keptlist.New(m.state, m.policy, retention) }
+func (m *keptModel) restart() { m.Resender.Kept = keptlist.New(m.state, m.policy, retention) }
 
 func (m *keptModel) stateOf(i int) string {
 	laterIs := func(state string) bool {

@@ -255,7 +255,7 @@ func TestAnnounceIsRepeated(t *testing.T) {
 // the same node id. This must also work on an idle node.
 func TestLaterProcessEndsThisOne(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
-		r.ends = session.ErrSucceeded
+		r.ends = session.ErrSuperseded
 		ended := make(chan struct{})
 		go func() { r.stopped.Wait(); close(ended) }()
 		if _, err := r.node.Apply(&store.NodeUp{Node: "n1", Incarnation: r.state.Incarnation.Load() + 1}); err != nil {

@@ -283,7 +283,7 @@ func TestSecondWayGetsNoThirdCopy(t *testing.T) {
 			r.reportFailure(pair[0], "101")
 			for range 2 {
 				wantValue(t, "id of the repeated request", submit(), id)
-				if got, err := r.Again.Resend(t.Context(), pair[:], operator.AgainOptions{Copies: true}); err != nil || got.Count != 0 {
+				if got, err := r.Resender.Resend(t.Context(), pair[:], operator.AgainOptions{Copies: true}); err != nil || got.Count != 0 {
 					t.Errorf("Resend = %+v, %v; want no copy", got, err)
 				}
 				r.report(pair[1])

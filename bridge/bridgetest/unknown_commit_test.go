@@ -182,7 +182,7 @@ func TestReplacedProcessSendsNoErrorStatus(t *testing.T) {
 	for _, pdu := range []smpp.PDU{submitSM("hello"), submitMulti("hello", "13800138001"), nil} {
 		inRig(t, func(t *testing.T, r *rig) {
 			e := r.bind("any", smpp.Transmitter)
-			r.ends = session.ErrSucceeded
+			r.ends = session.ErrSuperseded
 			if _, err := r.node.Apply(&store.NodeUp{Node: "n1", Incarnation: r.state.Incarnation.Load() + 1}); err != nil {
 				t.Fatal(err)
 			}
@@ -192,7 +192,7 @@ func TestReplacedProcessSendsNoErrorStatus(t *testing.T) {
 				e.Send(pdu)
 				expectClosedUnanswered(t, e)
 			}
-			// Give Bridge.Run time to return ErrSucceeded (replaced by a newer process) before the
+			// Give Bridge.Run time to return ErrSuperseded (replaced by a newer process) before the
 			// test's cleanup stops the bridge.
 			pass(0)
 		})

@@ -17,13 +17,13 @@ const (
 	rebindTimeout = 2 * time.Second        // timeout of one correction
 )
 
-// ErrSucceeded means that this process has a successor: another process has started with the
+// ErrSuperseded means that this process has a successor: another process has started with the
 // same node id. This process can no longer accept binds or messages. Do not restart this
 // process while the successor runs, because the restart would stop the successor.
-var ErrSucceeded = errors.New("another process has started with this node's id")
+var ErrSuperseded = errors.New("another process has started with this node's id")
 
 // keepBinds reconciles the sessions of this node with their bind records in the replicated
-// store, until ctx ends. It returns ErrSucceeded if a newer process has started with this
+// store, until ctx ends. It returns ErrSuperseded if a newer process has started with this
 // node's id.
 //
 // A session can lose its record. The leader removes the records of an unreachable node, but
@@ -43,14 +43,14 @@ func (r *Registry) keepBinds(ctx context.Context) error {
 		case <-ctx.Done():
 			return ctx.Err()
 		case <-r.node.Superseded:
-			return ErrSucceeded
+			return ErrSuperseded
 		case <-tick.C:
 		}
 		own := r.node.Incarnation.Load()
 		switch {
 		case own == 0: // This process has not yet registered its start with the cluster.
 		case r.node.Store.Incarnation(r.node.ID) > own:
-			return ErrSucceeded
+			return ErrSuperseded
 		default:
 			r.records.correct(ctx)
 		}

@@ -211,7 +211,7 @@ func TestBindLimitCountsOtherNodes(t *testing.T) {
 // cluster still refuses the bind. The node must retry once, after a delay.
 func TestRefusedProposals(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
-		r.ends = ErrSucceeded
+		r.ends = ErrSuperseded
 		// Announce a newer process of the same node. The store then refuses binds from the
 		// current process.
 		up := &store.NodeUp{Node: "n1", Incarnation: r.node.Incarnation.Load() + 1}

@@ -15,7 +15,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"smppbridge/bridge/journal"
-	"smppbridge/bridge/journal/refused"
+	"smppbridge/bridge/journal/refusallog"
 	"smppbridge/bridge/observe/refusal"
 	"smppbridge/bridge/state/statetest"
 	"smppbridge/cluster/gather"
@@ -81,7 +81,7 @@ func TestBackupsRecoveriesAndRewritesAreSynced(t *testing.T) {
 	now, batch := time.Now(), store.StepBatch{First: 1, Last: 1}
 	batch.Add(&store.Step{Kind: store.StepAccepted, Number: 1, Index: 1, At: now.UnixMilli(), AcceptedAt: now.UnixMilli()})
 	n.check(errors.Join(j.Append(&batch), j.Sync(t.Context()), j.Close()))
-	refusals := refused.New(refused.Options{Path: dir + "/days/refused.db", Nodes: gather.Nodes{Transport: new(statetest.Cluster)}, Now: time.Now})
+	refusals := refusallog.New(refusallog.Options{Path: dir + "/days/refused.db", Nodes: gather.Nodes{Transport: new(statetest.Cluster)}, Now: time.Now})
 	refusals.Add(refusal.Submit{At: now})
 	n.check(refusals.Erase(nil))
 

@@ -9,7 +9,7 @@ import (
 	"smppbridge/store/errcode"
 )
 
-// These are the states of a kept text, as in again.KeptText. In the first three, it waits.
+// These are the states of a kept text, as in resend.KeptText. In the first three, it waits.
 const (
 	KeptNeedsTemplate = "needs_template"
 	KeptCanBeSent     = "can_be_sent"

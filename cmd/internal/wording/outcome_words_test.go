@@ -40,7 +40,7 @@ func TestWordsCoverStatesErrsAndSteps(t *testing.T) {
 		{"customer.", "bridge/journal/schema.go", `State\w+ += "(\w+)"`},
 		{"step.answer.", "bridge/journal/step_lines.go", `return "(\w+)"`},
 		{"wait.", "bridge/operator_where_waits.go", `Reason: "(\w+)"`},
-		{"again.skip.", "bridge/feature/again/repeater.go", `skip\w+ += "(\w+)"`},
+		{"again.skip.", "bridge/feature/resend/resender.go", `skip\w+ += "(\w+)"`},
 	} {
 		source, err := os.ReadFile("../../../" + c.file)
 		names := regexp.MustCompile(c.pattern).FindAllStringSubmatch(string(source), -1)

@@ -5,7 +5,7 @@ import (
 	"smppbridge/bridge/journal"
 	"smppbridge/bridge/observe/accounts"
 	"smppbridge/bridge/observe/refusal"
-	"smppbridge/cmd/internal/adminapi/refusals"
+	"smppbridge/cmd/internal/adminapi/refusalcount"
 	"smppbridge/cmd/internal/wording"
 )
 
@@ -20,7 +20,7 @@ type limitRow struct {
 func limitRows(r *request, a *accounts.Account) (rows []limitRow) {
 	for _, l := range a.Limits {
 		row := newLimitRow(r.t("limit."+l.Name, l.Cap, a.Rate), l.Used, l.Limit)
-		row.isQuota = refusals.ClassOf(l.Name) == refusals.Lost
+		row.isQuota = refusalcount.ClassOf(l.Name) == refusalcount.Lost
 		if l.Used > 0 && l.Name == refusal.DailyQuota.Name {
 			row.URL = messagesURL(journal.Filter{Account: a.SystemID, Since: journal.DayOf(r.now).Start()})
 		} else if l.Used > 0 && l.Name == refusal.Window.Name {

@@ -6,12 +6,12 @@ import (
 	"time"
 
 	"smppbridge/bridge/journal"
-	"smppbridge/bridge/journal/refused"
+	"smppbridge/bridge/journal/refusallog"
 	"smppbridge/cmd/internal/adminapi"
 )
 
 type refusedView struct {
-	refused.Page
+	refusallog.Page
 	Account, Title, Older string
 	NextStep              string // for a list of one reason
 	Before                time.Time
@@ -37,7 +37,7 @@ func refusedURL(systemID, reason string, since, before time.Time) string {
 // refusedPage lists the refused submits of one account or of all. A refused submit creates no stored
 // message, so it does not appear on the Messages page.
 func refusedPage(r *request) (err error) {
-	q := refused.Query{Account: r.PathValue("id"), Reason: r.FormValue("reason"), After: r.FormValue("after"), Limit: maxRankedRows}
+	q := refusallog.Query{Account: r.PathValue("id"), Reason: r.FormValue("reason"), After: r.FormValue("after"), Limit: maxRankedRows}
 	q.Since, q.Before, err = readTimes(r)
 	if err != nil {
 		return err

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"smppbridge/bridge/journal"
-	"smppbridge/cmd/internal/adminapi/refusals"
+	"smppbridge/cmd/internal/adminapi/refusalcount"
 	"smppbridge/cmd/internal/wording"
 )
 
@@ -77,7 +77,7 @@ func (r *request) newBarChart(t traffic, x scale, bars []tally) (c barChart) {
 	c.Height = barChartHeight
 	c.RowWidth = x.perRow * barWidth
 	daily := x.column == "day"
-	refused := make([]refusals.Sum, len(bars))
+	refused := make([]refusalcount.Sum, len(bars))
 	for _, bar := range t.Refused.Bars {
 		if i := int(bar.At.Sub(f.Since) / x.step); i >= 0 && i < len(bars) {
 			refused[i] = bar.Sum
@@ -140,7 +140,7 @@ func (r *request) newBarChart(t traffic, x scale, bars []tally) (c barChart) {
 }
 
 // refusedInBars adds up the refusals of a row of the chart's table.
-func (r *request) refusedInBars(c refusalCounts, bars []refusals.Sum, since, before time.Time) linkedNumber {
+func (r *request) refusedInBars(c refusalCounts, bars []refusalcount.Sum, since, before time.Time) linkedNumber {
 	var n int64
 	for _, bar := range bars {
 		n += bar.All()
@@ -173,7 +173,7 @@ func stackBars(bars []tally, top int64) (layers []barLayer) {
 }
 
 // hangBars returns the layers below the axis. The lost submits are next to the axis.
-func hangBars(bars []refusals.Sum, bottom int64) []barLayer {
+func hangBars(bars []refusalcount.Sum, bottom int64) []barLayer {
 	const gap = 6 // keeps them apart from the failed messages, which are red too
 	edges, unit := slices.Repeat([]float64{gap}, len(bars)), (refusedHeight-gap)/float64(bottom)
 	lost := layerPath(edges, func(bar int) int64 { return bars[bar].Lost }, unit)

@@ -17,7 +17,7 @@ import (
 	"smppbridge/bridge/state/statetest"
 	"smppbridge/cluster/gather"
 	"smppbridge/cmd/internal/adminapi"
-	"smppbridge/cmd/internal/adminapi/refusals"
+	"smppbridge/cmd/internal/adminapi/refusalcount"
 	"smppbridge/cmd/internal/wording"
 	"smppbridge/configs"
 	"smppbridge/store"
@@ -27,7 +27,7 @@ import (
 // tally.
 type refusalRig struct {
 	*request
-	tally   *refusals.Tally
+	tally   *refusalcount.Tally
 	members []string // other nodes, which are silent
 	counts  atomic.Int32
 }
@@ -41,7 +41,7 @@ func newRefusalRig(t *testing.T, endings map[store.Ending]int) *refusalRig {
 	rig := &refusalRig{}
 	rig.request, _ = trafficRequest(t, now, messages)
 	nodes := gather.Nodes{Transport: new(statetest.Cluster), Self: "a", Members: func() []string { return rig.members }}
-	rig.tally = refusals.New(nodes, func(string) bool { return true }, func() time.Time { return now })
+	rig.tally = refusalcount.New(nodes, func(string) bool { return true }, func() time.Time { return now })
 	if err := rig.tally.Load(func(func(string, string, time.Time)) error { return nil }); err != nil {
 		t.Fatal(err)
 	}
@@ -49,7 +49,7 @@ func newRefusalRig(t *testing.T, endings map[store.Ending]int) *refusalRig {
 	mux.Handle("/", rig.console.cfg.API)
 	mux.HandleFunc(adminapi.CountRefused.Pattern, func(w http.ResponseWriter, r *http.Request) {
 		rig.counts.Add(1)
-		var q refusals.Query
+		var q refusalcount.Query
 		decodeErr := json.NewDecoder(r.Body).Decode(&q)
 		counts, err := rig.tally.Count(r.Context(), q, journal.ScopeOf(r.Context()))
 		if err := errors.Join(decodeErr, err, json.NewEncoder(w).Encode(counts)); err != nil {
@@ -115,7 +115,7 @@ func TestOnlyLostRefusalsAreRed(t *testing.T) {
 	}
 	for _, reason := range refusal.All() {
 		rig.caller.Accounts = []string{reason.Name}
-		html, lost := trafficHTML(t, rig.request), refusals.ClassOf(reason.Name) == refusals.Lost
+		html, lost := trafficHTML(t, rig.request), refusalcount.ClassOf(reason.Name) == refusalcount.Lost
 		for _, red := range []string{`<dd class="bad"><a href="#reasons">1<`, `class="f-x" d="M492`, "badge bad"} {
 			if strings.Contains(html, red) != lost {
 				t.Errorf("%s: the page has %s = %t, want %t", reason.Name, red, !lost, lost)

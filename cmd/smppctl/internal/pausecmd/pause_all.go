@@ -86,5 +86,5 @@ func isKnownUnpaused(ctx context.Context, node adminapi.Client) bool {
 	ctx, cancel := context.WithTimeout(ctx, cli.DetailsTimeout)
 	defer cancel()
 	pauses, err := adminapi.ListPauses.Call(ctx, node, adminapi.Empty{}, nil)
-	return err == nil && !pauses.Paused && !slices.ContainsFunc(pauses.Brakes, adminapi.IsPauseOfAll)
+	return err == nil && !pauses.Paused && !slices.ContainsFunc(pauses.Pauses, adminapi.IsPauseOfAll)
 }

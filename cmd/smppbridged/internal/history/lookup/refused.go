@@ -5,22 +5,22 @@ import (
 	"fmt"
 
 	"smppbridge/bridge/journal"
-	"smppbridge/bridge/journal/refused"
+	"smppbridge/bridge/journal/refusallog"
 )
 
 // Refused searches the log of refused submits. Unlike log.Find, it supports q.SamePhone. That
 // field holds the message_id of an accepted message, and selects the refusals for that
 // message's phone number.
-func (m Messages) Refused(ctx context.Context, log *refused.Log, q refused.Query) (refused.Page, error) {
+func (m Messages) Refused(ctx context.Context, log *refusallog.Log, q refusallog.Query) (refusallog.Page, error) {
 	q, err := m.withPhone(ctx, q)
 	if err != nil {
-		return refused.Page{}, err
+		return refusallog.Page{}, err
 	}
 	return log.Find(ctx, q)
 }
 
 // withPhone replaces q.SamePhone with the phone number of that message.
-func (m Messages) withPhone(ctx context.Context, q refused.Query) (refused.Query, error) {
+func (m Messages) withPhone(ctx context.Context, q refusallog.Query) (refusallog.Query, error) {
 	switch {
 	case q.SamePhone == "":
 		return q, nil

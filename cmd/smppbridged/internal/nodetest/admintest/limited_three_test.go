@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"smppbridge/bridge/journal/refused"
+	"smppbridge/bridge/journal/refusallog"
 	. "smppbridge/cmd/smppbridged/internal/nodetest"
 	"smppbridge/smpp"
 )
@@ -40,7 +40,7 @@ func TestLimitsHoldOnAllNodes(t *testing.T) {
 			}
 			c := at(limited, node)
 			Want(t, "own sessions", strings.Count(c.Expect(200, "GET /v1/binds").Body, `"node": "n2"`), 2)
-			var first, second refused.Page
+			var first, second refusallog.Page
 			_ = json.Unmarshal([]byte(c.Expect(200, `POST /v1/messages/refused {"limit":1}`).Body), &first)
 			_ = json.Unmarshal([]byte(c.Expect(200, `POST /v1/messages/refused {"limit":1,"after":"`+first.Next+`"}`).Body), &second)
 			Want(t, "own refusals on two pages", fmt.Sprint(len(first.Refused), len(second.Refused), second.Next), "1 1")

@@ -26,14 +26,14 @@ func TestPausesEndpoint(t *testing.T) {
 		c := s.Bind("test", smpp.Transceiver)
 		ids := []string{c.MustSubmit(Phone, "one"), c.MustSubmit(Phone, "two")}
 		s.Restart()
-		var doc adminapi.Brakes
+		var doc adminapi.Pauses
 		s.MustRequest(http.MethodGet, "/v1/brakes", "", http.StatusOK, &doc)
-		if len(doc.Brakes) != 1 {
+		if len(doc.Pauses) != 1 {
 			t.Fatalf("/v1/brakes = %+v, want one pause", doc)
 		}
-		Want(t, "kind, name and mode of the pause", doc.Brakes[0].Kind+" "+doc.Brakes[0].Name+" "+doc.Brakes[0].Mode, "account test hold")
-		Want(t, "author and reason of the pause", doc.Brakes[0].By+" "+doc.Brakes[0].Reason, "ops trial")
-		Want(t, "waiting messages", doc.Brakes[0].Waiting, 2)
+		Want(t, "kind, name and mode of the pause", doc.Pauses[0].Kind+" "+doc.Pauses[0].Name+" "+doc.Pauses[0].Mode, "account test hold")
+		Want(t, "author and reason of the pause", doc.Pauses[0].By+" "+doc.Pauses[0].Reason, "ops trial")
+		Want(t, "waiting messages", doc.Pauses[0].Waiting, 2)
 		Want(t, "SMS sent", s.SMSCount(Phone), 0)
 
 		var done operator.Cancelled

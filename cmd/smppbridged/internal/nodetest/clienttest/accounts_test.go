@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"smppbridge/bridge/journal/refused"
+	"smppbridge/bridge/journal/refusallog"
 	"smppbridge/bridge/observe/accounts"
 	"smppbridge/bridge/provider/sim/aliyunsim"
 	"smppbridge/cmd/smppbridged/internal/node"
@@ -15,7 +15,7 @@ import (
 	"smppbridge/smpp"
 )
 
-func refusedSubmits(s *System, query string) (page refused.Page) {
+func refusedSubmits(s *System, query string) (page refusallog.Page) {
 	s.T.Helper()
 	s.MustRequest(http.MethodPost, "/v1/messages/refused", query, http.StatusOK, &page)
 	return page

@@ -33,11 +33,11 @@ func TestPumpingAcrossLeaders(t *testing.T) {
 			}
 			c.Submit(fmt.Sprintf("+234803%03d0000", i), "hello")
 		}
-		var pauses adminapi.Brakes
+		var pauses adminapi.Pauses
 		s.Eventually("the prefix is paused", func() bool {
-			return s.RequestJSON("GET", "/v1/brakes", "", &pauses) == 200 && len(pauses.Brakes) == 1
+			return s.RequestJSON("GET", "/v1/brakes", "", &pauses) == 200 && len(pauses.Pauses) == 1
 		})
-		Want(t, "name of the pause", pauses.Brakes[0].Name, "test:+234")
+		Want(t, "name of the pause", pauses.Pauses[0].Name, "test:+234")
 
 		f.HandOver()
 		s.HangUp()

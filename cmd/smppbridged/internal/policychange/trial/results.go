@@ -7,7 +7,7 @@ import (
 	"smppbridge/bridge/journal"
 	"smppbridge/bridge/observe/refusal"
 	"smppbridge/cmd/internal/adminapi"
-	"smppbridge/cmd/internal/adminapi/refusals"
+	"smppbridge/cmd/internal/adminapi/refusalcount"
 	"smppbridge/cmd/internal/policytext"
 	"smppbridge/cmd/internal/wording"
 	"smppbridge/configs"
@@ -32,9 +32,9 @@ type baseline struct {
 
 // failures counts the refusals that speak against a trial. Nothing shows whether a client retries, so the
 // refusals of a limit count if the trial itself has lowered it.
-func (b *baseline) failures(refused *refusals.Counts, account string) (n int64) {
+func (b *baseline) failures(refused *refusalcount.Counts, account string) (n int64) {
 	for _, g := range refused.Groups {
-		if g.Account == account && (g.Class == refusals.Lost || b.lowered[g.Reason]) {
+		if g.Account == account && (g.Class == refusalcount.Lost || b.lowered[g.Reason]) {
 			n += g.Count
 		}
 	}

@@ -12,7 +12,7 @@ import (
 	"smppbridge/bridge/journal"
 	"smppbridge/bridge/state"
 	"smppbridge/cmd/internal/adminapi"
-	"smppbridge/cmd/internal/adminapi/refusals"
+	"smppbridge/cmd/internal/adminapi/refusalcount"
 	"smppbridge/cmd/smppbridged/internal/history/lookup"
 	"smppbridge/configs"
 	"smppbridge/store"
@@ -36,7 +36,7 @@ const (
 type Daily struct {
 	*Notifier
 	Messages lookup.Messages
-	Refused  *refusals.Tally
+	Refused  *refusalcount.Tally
 	Policy   func() *configs.Policy
 	Losses   func(context.Context) []adminapi.Problem // may be nil
 	Ready    func() bool                              // whether the node has started

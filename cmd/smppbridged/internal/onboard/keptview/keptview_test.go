@@ -1,4 +1,4 @@
-package kept
+package keptview
 
 import (
 	"fmt"
@@ -7,18 +7,18 @@ import (
 	"testing"
 	"time"
 
-	"smppbridge/bridge/feature/again"
+	"smppbridge/bridge/feature/resend"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/configs"
 	"smppbridge/store"
 )
 
 func TestWordings(t *testing.T) {
-	var texts []again.KeptText
+	var texts []resend.KeptText
 	add := func(count int, template, format string) {
 		for i := range count {
 			text := fmt.Sprintf(format, []string{"王伟", "李芳", "赵强", "陈静", "刘洋"}[i%5], 100+i)
-			texts = append(texts, again.KeptText{Number: store.Number(len(texts) + 1), State: adminapi.KeptCanBeSent, Template: template, Text: text})
+			texts = append(texts, resend.KeptText{Number: store.Number(len(texts) + 1), State: adminapi.KeptCanBeSent, Template: template, Text: text})
 		}
 	}
 	addSingles := func(from, to rune) {
@@ -48,14 +48,14 @@ func TestWordings(t *testing.T) {
 }
 
 // keptFor returns the text once for each phone. All texts have the same template.
-func keptFor(state, text string, phones ...string) (texts []again.KeptText) {
+func keptFor(state, text string, phones ...string) (texts []resend.KeptText) {
 	for _, phone := range phones {
-		texts = append(texts, again.KeptText{State: state, Template: "T", Text: text, Phone: phone})
+		texts = append(texts, resend.KeptText{State: state, Template: "T", Text: text, Phone: phone})
 	}
 	return texts
 }
 
-func listOf(t *testing.T, q adminapi.KeptQuery, parts ...[]again.KeptText) []adminapi.KeptWording {
+func listOf(t *testing.T, q adminapi.KeptQuery, parts ...[]resend.KeptText) []adminapi.KeptWording {
 	t.Helper()
 	texts := slices.Concat(parts...)
 	for i := range texts {
@@ -72,7 +72,7 @@ func TestTextToThreePhonesHasItsOwnEntry(t *testing.T) {
 	const waits = adminapi.KeptCanBeSent
 	other := keptFor(waits, "other", "9")
 	for name, c := range map[string]struct {
-		texts []again.KeptText
+		texts []resend.KeptText
 		want  string
 	}{
 		"three phones":           {keptFor(waits, "notice", "1", "2", "3"), "3 notice true, 1 ${a}:${b} false"},
@@ -98,7 +98,7 @@ func TestTextToThreePhonesHasItsOwnEntry(t *testing.T) {
 
 func TestLimitKeepsTheNewestEntries(t *testing.T) {
 	const waits = adminapi.KeptCanBeSent
-	parts := [][]again.KeptText{keptFor(waits, "goes on", "1", "2"), keptFor(waits, "large and old", "1", "2", "3", "4", "5")}
+	parts := [][]resend.KeptText{keptFor(waits, "goes on", "1", "2"), keptFor(waits, "large and old", "1", "2", "3", "4", "5")}
 	for i := range maxWordings - 1 {
 		parts = append(parts, keptFor(waits, fmt.Sprint("notice ", i), "1", "2", "3"))
 	}

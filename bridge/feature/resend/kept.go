@@ -1,4 +1,4 @@
-package again
+package resend
 
 import (
 	"cmp"
@@ -56,7 +56,7 @@ type KeptText struct {
 
 // KeptTexts returns the kept texts of an account, the oldest first. If numbers are given, it returns
 // only the texts that have one of them as their Number or Last. It reads this node's state as it is.
-func (r *Repeater) KeptTexts(ctx context.Context, account string, only ...store.Number) ([]KeptText, error) {
+func (r *Resender) KeptTexts(ctx context.Context, account string, only ...store.Number) ([]KeptText, error) {
 	req, err := r.newRequest(operator.AgainOptions{})
 	p := r.Policy.Load()
 	if a := p.Accounts[account]; err != nil || a == nil || !a.KeepUnmatched {
@@ -112,7 +112,7 @@ func (r *request) describe(p *policy.Policy, t *keptlist.Text) (KeptText, error)
 
 // DiscardKept ends the wait of kept texts, and of their older duplicates. No resend sends them afterwards.
 // It returns how many of the given texts waited.
-func (r *Repeater) DiscardKept(ctx context.Context, account string, numbers []store.Number) (int, error) {
+func (r *Resender) DiscardKept(ctx context.Context, account string, numbers []store.Number) (int, error) {
 	req, err := r.begin(ctx, operator.AgainOptions{})
 	if err != nil {
 		return 0, fmt.Errorf("discard kept texts: %w", err)
@@ -125,7 +125,7 @@ func (r *Repeater) DiscardKept(ctx context.Context, account string, numbers []st
 }
 
 // listOfKept returns r.Kept, or a new list that knows no retention.
-func (r *Repeater) listOfKept() *keptlist.List {
+func (r *Resender) listOfKept() *keptlist.List {
 	if r.Kept != nil {
 		return r.Kept
 	}

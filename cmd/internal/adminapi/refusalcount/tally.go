@@ -1,4 +1,4 @@
-package refusals
+package refusalcount
 
 import (
 	"cmp"
@@ -9,7 +9,7 @@ import (
 	"smppbridge/cluster/gather"
 )
 
-// retention is how long package refused keeps the records.
+// retention is how long package refusallog keeps the records.
 const retention = 7 * 24 * time.Hour
 
 // A resolution is a length of time for which a Tally has sums.
@@ -23,7 +23,7 @@ const (
 func (r resolution) step() time.Duration { return [...]time.Duration{time.Minute, time.Hour}[r] }
 func (r resolution) kept() time.Duration { return [...]time.Duration{2 * time.Hour, retention}[r] }
 
-// A Tally holds the sums of one node's refusals. It is a refused.Counter.
+// A Tally holds the sums of one node's refusals. It is a refusallog.Counter.
 type Tally struct {
 	// PolicySince returns when the policy in force was stored, in Unix ms. New sums begin then, so
 	// that a count can tell its refusals from those of the policy before. Set it before the first use.

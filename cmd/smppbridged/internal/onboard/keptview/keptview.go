@@ -1,6 +1,6 @@
-// Package kept arranges an account's kept texts for people: by wording, and by age. Package again gives
+// Package keptview arranges an account's kept texts for people: by wording, and by age. Package resend gives
 // each text its state.
-package kept
+package keptview
 
 import (
 	"cmp"
@@ -9,7 +9,7 @@ import (
 	"time"
 	"unicode"
 
-	"smppbridge/bridge/feature/again"
+	"smppbridge/bridge/feature/resend"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/onboard/infer"
 	"smppbridge/configs"
@@ -26,12 +26,12 @@ const (
 var agesInHours = []int{1, 6, 24, 3 * 24, 7 * 24, 30 * 24, 0}
 
 // StateOf returns the state of a text.
-func StateOf(t *again.KeptText) adminapi.KeptState {
+func StateOf(t *resend.KeptText) adminapi.KeptState {
 	return adminapi.KeptState{State: t.State, Reason: t.Reason, Template: t.Template, Variable: t.Variable, Err: t.Err, ForeignErr: t.ForeignErr}
 }
 
 // Count returns a list without its ages and wordings.
-func Count(texts []again.KeptText) adminapi.KeptList {
+func Count(texts []resend.KeptText) adminapi.KeptList {
 	list := adminapi.KeptList{States: map[string]int{}}
 	for i := range texts {
 		t := &texts[i]
@@ -49,8 +49,8 @@ func Count(texts []again.KeptText) adminapi.KeptList {
 }
 
 // List answers a query. The texts are in the order of their numbers.
-func List(texts []again.KeptText, q adminapi.KeptQuery, templates []configs.Template, now time.Time) (adminapi.KeptList, error) {
-	var shown []*again.KeptText
+func List(texts []resend.KeptText, q adminapi.KeptQuery, templates []configs.Template, now time.Time) (adminapi.KeptList, error) {
+	var shown []*resend.KeptText
 	for i := range texts {
 		t := &texts[i]
 		waits := StateOf(t).Waits() && !t.Duplicate
@@ -69,7 +69,7 @@ func List(texts []again.KeptText, q adminapi.KeptQuery, templates []configs.Temp
 	return list, nil
 }
 
-func byAge(texts []*again.KeptText, now time.Time) []adminapi.KeptAge {
+func byAge(texts []*resend.KeptText, now time.Time) []adminapi.KeptAge {
 	ages, younger := []adminapi.KeptAge{}, 0
 	for _, hours := range agesInHours {
 		age := adminapi.KeptAge{Hours: hours}
@@ -90,7 +90,7 @@ func byAge(texts []*again.KeptText, now time.Time) []adminapi.KeptAge {
 
 // toManyPhones returns the texts that have their own entries. It also counts the phones that no longer
 // wait, so that the rest of a notice does not join another entry.
-func toManyPhones(texts []again.KeptText) map[string]bool {
+func toManyPhones(texts []resend.KeptText) map[string]bool {
 	phones := map[string][]string{}
 	many := map[string]bool{}
 	for i := range texts {
@@ -114,7 +114,7 @@ type group struct {
 }
 
 // groupsOf returns the group of each text. The texts in ownEntry are their own wordings.
-func groupsOf(texts []*again.KeptText, templates []configs.Template, ownEntry map[string]bool) ([]group, error) {
+func groupsOf(texts []*resend.KeptText, templates []configs.Template, ownEntry map[string]bool) ([]group, error) {
 	wordings, err := wordingsOf(texts, templates)
 	if err != nil {
 		return nil, err
@@ -133,7 +133,7 @@ func groupsOf(texts []*again.KeptText, templates []configs.Template, ownEntry ma
 
 // wordingsOf returns the wording of each text: that of its template, or else that of a draft, or else
 // the text without its numbers.
-func wordingsOf(texts []*again.KeptText, templates []configs.Template) ([]string, error) {
+func wordingsOf(texts []*resend.KeptText, templates []configs.Template) ([]string, error) {
 	ownWording := map[string]string{}
 	for _, t := range templates {
 		if strings.Count(t.Text, "${") != 1 { // A template such as "通知：${text}" takes texts of any wording.
@@ -188,7 +188,7 @@ func mixOldest(groups []group) {
 	}
 }
 
-func byWording(texts []*again.KeptText, groups []group, q adminapi.KeptQuery) []adminapi.KeptWording {
+func byWording(texts []*resend.KeptText, groups []group, q adminapi.KeptQuery) []adminapi.KeptWording {
 	list := []adminapi.KeptWording{}
 	place := map[group]int{}
 	for i, t := range texts {

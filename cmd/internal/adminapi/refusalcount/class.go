@@ -1,13 +1,13 @@
-// Package refusals counts refused submits by time, account and reason, over all nodes.
+// Package refusalcount counts refused submits by time, account and reason, over all nodes.
 //
 //	class.go  says what each reason means for the message
 //	tally.go  holds one node's sums for each minute and hour
 //	count.go  adds up the sums of all nodes for a period
 //
-// Package bridge/journal/refused stores the records, and passes them to a [Tally]. A count reads
+// Package bridge/journal/refusallog stores the records, and passes them to a [Tally]. A count reads
 // only those sums in memory. So it never waits for the disk, and a million refusals cost no more
 // than the minutes and hours in which they happened.
-package refusals
+package refusalcount
 
 import "smppbridge/bridge/observe/refusal"
 
