@@ -103,16 +103,14 @@ func (a *attacker) next() (smpp.Header, []byte, error) {
 		if err != nil {
 			return h, nil, err
 		}
+		// A response fails if the attack has closed its sending side. The next read shows what the node does then.
 		switch h.ID {
 		case smpp.DeliverSMID:
-			err = a.send(h.Sequence, &smpp.DeliverSMResp{})
+			_ = a.send(h.Sequence, &smpp.DeliverSMResp{})
 		case smpp.EnquireLinkID:
-			err = a.send(h.Sequence, &smpp.EnquireLinkResp{})
+			_ = a.send(h.Sequence, &smpp.EnquireLinkResp{})
 		default:
 			return h, body, nil
-		}
-		if err != nil {
-			return h, nil, err
 		}
 	}
 }
