@@ -176,6 +176,10 @@ func (m *model) part(n Number) {
 		if p.Expires > 0 && (whole.Expires == 0 || p.Expires < whole.Expires) {
 			whole.Expires = p.Expires
 		}
+		if p.PolicyVersion < whole.PolicyVersion && m.version >= acceptingPolicyVersion {
+			whole.PolicyVersion = p.PolicyVersion
+			whole.Params = p.Params
+		}
 	}
 	w := m.create(whole, false)
 	for _, p := range whole.Parts {
