@@ -73,7 +73,8 @@ func playDialogue(t *testing.T, addr, dialogue string) {
 		}
 		got := fieldsOf(t, last, body)
 		for name, want := range fields {
-			if receiptDate.ReplaceAllString(got[name], "DATE") != receiptDate.ReplaceAllString(want, "DATE") {
+			visible := strings.TrimSuffix(got[name], " ") // A page cannot show the space after "text:".
+			if receiptDate.ReplaceAllString(visible, "DATE") != receiptDate.ReplaceAllString(want, "DATE") {
 				t.Fatalf("%s: %s = %q, want %q", command, name, got[name], want)
 			}
 		}
