@@ -44,18 +44,28 @@ type Config struct {
 	// ConfigFile is the absolute path of the node's configuration file, or "" if it has none.
 	ConfigFile string
 	DataDir    string // has the admin socket
-	// Currency returns the currency of the policy in use. It may be nil.
+
+	// The following functions bypass the admin API, so the console itself must hide the accounts
+	// that a limited user may not see. Each function may be nil.
+
+	// Currency returns the currency of the policy in use. The API has it only in the policy
+	// document, which viewers and limited users may not read.
 	Currency func() string
-	// RoutesWithoutQPS returns the SMPP routes that do not set qps. It may be nil.
+	// RoutesWithoutQPS returns the SMPP routes that do not set qps. The API's list of routes has
+	// the default filled in, and viewers may not read the policy document.
 	RoutesWithoutQPS func() []string
 	// ClosedPorts maps the accounts that need a port which is closed on this node to "api" or "cmpp".
-	// It may be nil.
+	// The API has the listeners in GetSetup, which limited users may not call.
 	ClosedPorts func() map[string]string
-	// IsNew reports whether the cluster has accepted only a few messages. It may be nil.
+	// IsNew reports whether the cluster has accepted only a few messages. The API has only the next
+	// message number, which is no count because leaders skip numbers.
 	IsNew func() bool
-	// Uncertain returns the number of uncertain messages in the cluster. It may be nil.
+	// Uncertain returns the number of uncertain messages in the cluster, which is part of the cost of
+	// counting an account's waiting messages. Limited users cause that cost too, but may call neither
+	// GetStatus nor ListUncertain.
 	Uncertain func() int
-	// Copies returns the accounts whose copies wait. It may be nil.
+	// Copies returns the accounts whose copies wait, from memory. The API counts copies by a dry run
+	// of CancelMessages, which reads the waiting messages and which viewers may not call.
 	Copies func() []store.DueAccount
 }
 
