@@ -91,7 +91,7 @@ func (s *Status) WasStopped() bool {
 
 // IsOperatorsCopy reports whether m is a copy that no client has adopted by a duplicate submit.
 func (m *Message) IsOperatorsCopy() bool {
-	return m.Resends != 0 && m.Origin.Session == 0 && m.Origin.Mark == 0
+	return m.Resends != 0 && !m.Origin.isAdopted()
 }
 
 // freeOriginal allows a further copy of a message, if its copy n was stopped.
@@ -137,10 +137,8 @@ func (t *txn) adoptCopy(n Number, duplicate []byte) {
 		return
 	}
 	m.Wants |= own.Wants
-	m.Origin, m.Echo = own.Origin, own.Echo
-	if m.Origin.Session == 0 {
-		m.Origin.Mark = 1
-	}
+	m.Origin = own.Origin.adopted()
+	m.Echo = own.Echo
 	t.put(bktMessages, key8(uint64(n)), appendMessage(nil, &m))
 	raw, v = t.message(n)
 	if s.State == StateFinal && s.Receipt == 0 && fits(v.flags, s.Ending) {

@@ -9,7 +9,7 @@ import (
 func heard(account string, digest byte, keepFor int64) IncomingItem {
 	return IncomingItem{
 		Account: account, Digest: [16]byte{3: digest}, KeepFor: keepFor, Source: Address{1, 1, "8613800000000"}, Dest: Address{5, 0, "10690000"},
-		ServiceType: "MO", Text: fmt.Sprint("退订", digest), At: t0 - 500,
+		ReplyState: "MO", Text: fmt.Sprint("退订", digest), At: t0 - 500,
 	}
 }
 
@@ -47,7 +47,7 @@ func TestIncomingEntersTheOutbox(t *testing.T) {
 		}
 		want := Receipt{
 			Seq: box[1].Seq, Account: "shop", Incoming: true, ByPhone: true, Text: "退订1", Source: Address{1, 1, "8613800000000"}, Dest: Address{5, 0, "10690000"},
-			ServiceType: "MO", AcceptedAt: t0 - 500, QueuedAt: t0 + 1000,
+			ReplyState: "MO", AcceptedAt: t0 - 500, QueuedAt: t0 + 1000,
 		}
 		if box[1] != want {
 			t.Errorf("entry %+v\nwant %+v", box[1], want)

@@ -68,7 +68,7 @@ func (r *Receipt) walkIncoming(c *codec, kind uint8) {
 	}
 	c.address(&r.Source)
 	c.address(&r.Dest)
-	c.string(&r.ServiceType, maxString)
+	c.string(&r.ReplyState, maxString) // where a receipt has its ServiceType
 	c.time(&r.AcceptedAt)
 	c.time(&r.QueuedAt)
 	c.string(&r.Text, maxSubmitted)

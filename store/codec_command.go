@@ -370,7 +370,7 @@ func (it *IncomingItem) walk(c *codec) {
 	c.time(&it.KeepFor)
 	c.address(&it.Source)
 	c.address(&it.Dest)
-	c.string(&it.ServiceType, maxString)
+	c.string(&it.ReplyState, maxString)
 	c.string(&it.Text, maxSubmitted)
 	c.time(&it.At)
 }

@@ -212,6 +212,21 @@ func appendKept(b []byte, m *Message) []byte {
 	return b
 }
 
+// adoptedMark is stored as Origin.Mark of a copy that a client without a session has adopted.
+// Otherwise that Origin would look like an operator's.
+const adoptedMark = 1
+
+// adopted returns the Origin for a copy that is adopted by a submit from o.
+func (o Origin) adopted() Origin {
+	if o.Session == 0 {
+		o.Mark = adoptedMark
+	}
+	return o
+}
+
+// isAdopted reports whether o, which must be the Origin of a copy, belongs to a client.
+func (o Origin) isAdopted() bool { return o.Session != 0 || o.Mark != 0 }
+
 func appendOrigin(b []byte, o *Origin) []byte {
 	b = appendString(b, o.Node, maxString)
 	b = binary.AppendUvarint(b, o.Incarnation)

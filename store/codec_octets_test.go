@@ -136,7 +136,7 @@ func randomReceipt(rnd *rand.Rand, r *Receipt) {
 	if r.Incoming {
 		*r = Receipt{
 			Seq: r.Seq, Account: r.Account, Incoming: true, Text: r.Text, Source: r.Source, Dest: r.Dest,
-			ServiceType: r.ServiceType, AcceptedAt: r.AcceptedAt, QueuedAt: r.QueuedAt,
+			ReplyState: r.ServiceType, AcceptedAt: r.AcceptedAt, QueuedAt: r.QueuedAt,
 		}
 	} else {
 		r.Text = ""

@@ -266,7 +266,7 @@ func TestGoldenRecords(t *testing.T) {
 	r.Incoming, r.Text = false, ""
 	heard := Receipt{
 		Seq: 7, Account: "shop", Incoming: true, Text: "退订", Source: Address{1, 1, "8613800000000"}, Dest: Address{5, 0, "10690000"},
-		ServiceType: "CMT", AcceptedAt: t0, QueuedAt: t0 + 1,
+		ReplyState: "CMT", AcceptedAt: t0, QueuedAt: t0 + 1,
 	}
 	refused := heard
 	refused.ByPhone = true

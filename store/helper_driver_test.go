@@ -189,7 +189,7 @@ func (d *driver) incoming() Command {
 	for range 1 + d.pick(3) {
 		c.Items = append(c.Items, IncomingItem{
 			Account: d.account(), Digest: [16]byte{5: byte(d.pick(5))}, KeepFor: int64(d.pick(3)) * 10_000, Source: Address{1, 1, d.phone()},
-			Dest: Address{0, 1, "10690000"}, ServiceType: "CMT", Text: fmt.Sprint("回复", d.pick(100)), At: d.h.now - int64(d.pick(5000)),
+			Dest: Address{0, 1, "10690000"}, ReplyState: "CMT", Text: fmt.Sprint("回复", d.pick(100)), At: d.h.now - int64(d.pick(5000)),
 		})
 	}
 	return c

@@ -138,7 +138,7 @@ func (m *model) compareOutbox(h *harness) error {
 		for _, r := range h.outbox(account) {
 			if in, ok := m.incoming[r.Seq]; ok {
 				want := Receipt{
-					Seq: r.Seq, Account: in.Account, Incoming: true, Text: in.Text, Source: in.Source, Dest: in.Dest, ServiceType: in.ServiceType,
+					Seq: r.Seq, Account: in.Account, Incoming: true, Text: in.Text, Source: in.Source, Dest: in.Dest, ReplyState: in.ReplyState,
 					AcceptedAt: in.At, QueuedAt: in.queued, ByPhone: in.byPhone, RefusedBy: in.refusedBy,
 				}
 				if r != want || account != in.Account || r.Seq <= last {

@@ -69,7 +69,7 @@ var laterFields = map[string][]string{
 	"Submission":   {"Request"},
 	"Message":      {"PartsTimeout", "RefusedPart", "Resends", "AvoidCompany", "Mainland", "NorthAmerica", "ExactDigest", "OwnReference", "KeepFailed"},
 	"Accept":       {"Whole"},
-	"Receipt":      {"ByPhone", "RefusedBy"},
+	"Receipt":      {"ByPhone", "RefusedBy", "ReplyState"},
 	"Policy":       {"Reason", "Trial", "Command"},
 	"ChangePolicy": {"Command"},
 	"Status":       {"Earlier", "Blocked", "Resent", "NoSecond", "Decisive", "Partner", "Prints", "LateReportAt"},
