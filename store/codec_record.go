@@ -38,6 +38,9 @@ const stateHasPrints = 1 << 7
 // final message has.
 const stateHasLateReport = 1 << 6
 
+// encodedState returns the State of an encoded Status, without decoding the rest.
+func encodedState(b []byte) State { return State(b[0] &^ (stateHasPrints | stateHasLateReport)) }
+
 func appendStatus(b []byte, s *Status) []byte {
 	state, whole := byte(s.State), uint64(s.Whole)
 	if s.Prints != (Prints{}) {

@@ -119,7 +119,7 @@ func countOpen(tx *bolt.Tx) (*openCounts, error) {
 			return fmt.Errorf("status size: %w", errCodec)
 		}
 		id := AttemptID(binary.BigEndian.Uint64(v[statusAttemptOffset:]))
-		if id == 0 || State(v[0]&^stateHasPrints) == StateFinal {
+		if id == 0 || encodedState(v) == StateFinal {
 			return nil
 		}
 		block := c.blocks[id/openBlock]

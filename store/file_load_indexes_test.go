@@ -37,3 +37,20 @@ func TestOpenDoesNotAllocatePerMessage(t *testing.T) {
 		t.Errorf("Open indexed %d API calls with %.0f allocations; want %d API calls and at most one allocation each", calls, allocations, messages)
 	}
 }
+
+func TestLateReportDoesNotReopenACallAtRestart(t *testing.T) {
+	h := newHarness(t)
+	h.apply(&Raise{Version: FreedOriginalsVersion})
+	n := h.accept(message("shop"))[0]
+	a := h.begin(n)
+	h.finish(Outcome{Attempt: a.ID, Kind: OutcomeAccepted, BizID: "b1", DueAt: t0})
+	h.report(DeliveryReport{Number: n, Attempt: a.ID, Ending: EndUndeliverable})
+	h.report(DeliveryReport{Number: n, Attempt: a.ID, Ending: EndDelivered})
+	if h.status(n).LateReportAt == 0 {
+		t.Fatal("the late report was not noted")
+	}
+	h.restart()
+	if calls := h.Figures().OpenAttempts; calls != 0 {
+		t.Errorf("OpenAttempts = %d, want 0", calls)
+	}
+}
