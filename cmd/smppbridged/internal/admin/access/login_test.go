@@ -35,7 +35,7 @@ func newGuard(t *testing.T, a Auditor) *Guard {
 	c.Eventually("the latest cluster version", func() bool { return c.Store(0).ClusterVersion() == store.Version })
 	g := NewGuard(configs.HTTP{}, nil, nil)
 	g.NoLogin = true
-	g.Attach(c.Store(0), c.Node(0), time.Now, nil)
+	g.Attach(c.Store(0), c.Node(0), time.Now, func() bool { return false })
 	g.Audit = a
 	return g
 }
