@@ -137,6 +137,9 @@ func (m *model) compareDays(h *harness) error {
 		return fmt.Errorf("day counts:\n got %+v\nwant %+v", got, want)
 	}
 	for _, c := range got {
+		if c.Day < m.purgedBefore {
+			continue // A result that comes after the purge of its day begins a new count, until the next purge.
+		}
 		if c.Delivered+c.Failed+c.Unknown > c.Sent || c.Segments > 9*c.Sent {
 			return fmt.Errorf("more messages have a final state than were sent: %+v", c)
 		}
@@ -199,5 +202,6 @@ func (m *model) countFinal(c *DayCount, e Ending) {
 // purgeKept deletes daily message counts that are older than 40 days.
 func (m *model) purgeKept() {
 	oldest := time.UnixMilli(m.now).Add(-40 * 24 * time.Hour).In(time.FixedZone("", 8*3600)).Format("20060102")
+	m.purgedBefore = max(m.purgedBefore, oldest)
 	maps.DeleteFunc(m.days, func(k [3]string, _ *DayCount) bool { return k[0] < oldest })
 }

@@ -9,34 +9,35 @@ import (
 // in maps and uses brute force to check limits. It uses the same command and result types as
 // Store.Apply, but none of the logic.
 type model struct {
-	now         int64
-	messages    map[Number]*modelMessage
-	numbers     uint64
-	attempts    map[AttemptID]*modelAttempt
-	attemptIDs  uint64
-	outbox      map[uint64]Number // maps a receipt's Seq to its message
-	seqs        uint64
-	sets        []*modelSet // incomplete long messages, oldest first
-	results     map[Token]*AcceptResult
-	lowest      map[uint64]uint64 // incarnation -> Token.Lowest
-	incarnation uint64            // identifies the current process of node n1 (0: not started)
-	binds       map[sessionKey]string
-	policy      uint64
-	phones      map[string][]modelCharge
-	tokens      map[string]*big.Rat // token buckets
-	filled      map[string]int64    // time of each bucket's last refill
-	open        map[string]int      // unfinished messages per account, for the account's limit
-	orphans     map[uint64]int64
-	orphanIDs   uint64
-	epoch       uint64
-	version     uint64            // of the cluster
-	heads       map[Number]Number // message of a submit_multi -> first message of that PDU
-	recent      map[modelContent]modelFirst
-	records     map[[2]string]Record // keyed by Record.Space and Record.Key
-	incoming    map[uint64]modelIncoming
-	heard       map[[16]byte]int64 // digest of an incoming message -> end of duplicate detection
-	days        map[[3]string]*DayCount
-	met         map[modelEvent]bool
+	now          int64
+	messages     map[Number]*modelMessage
+	numbers      uint64
+	attempts     map[AttemptID]*modelAttempt
+	attemptIDs   uint64
+	outbox       map[uint64]Number // maps a receipt's Seq to its message
+	seqs         uint64
+	sets         []*modelSet // incomplete long messages, oldest first
+	results      map[Token]*AcceptResult
+	lowest       map[uint64]uint64 // incarnation -> Token.Lowest
+	incarnation  uint64            // identifies the current process of node n1 (0: not started)
+	binds        map[sessionKey]string
+	policy       uint64
+	phones       map[string][]modelCharge
+	tokens       map[string]*big.Rat // token buckets
+	filled       map[string]int64    // time of each bucket's last refill
+	open         map[string]int      // unfinished messages per account, for the account's limit
+	orphans      map[uint64]int64
+	orphanIDs    uint64
+	epoch        uint64
+	version      uint64            // of the cluster
+	heads        map[Number]Number // message of a submit_multi -> first message of that PDU
+	recent       map[modelContent]modelFirst
+	records      map[[2]string]Record // keyed by Record.Space and Record.Key
+	incoming     map[uint64]modelIncoming
+	heard        map[[16]byte]int64 // digest of an incoming message -> end of duplicate detection
+	days         map[[3]string]*DayCount
+	purgedBefore string // the first day that no purge has deleted
+	met          map[modelEvent]bool
 
 	modelSkips
 }
