@@ -230,8 +230,24 @@ func (j *judge) checkReplies() {
 				j.errorf("a reply is repeated without a cause: %+v", *r)
 			}
 		}
-		if err := lateDelivery(r.deliveries, cmp.Or(r.taken, never), j.outboxObstacles[r.account]); err != nil {
+		if err := lateDelivery(r.deliveries, j.turnOf(r), j.outboxObstacles[r.account]); err != nil {
 			j.errorf("a reply %v: %+v", err, *r)
 		}
 	}
+}
+
+// turnOf returns by when a reply is in the outbox, and the client has acknowledged its phone's earlier
+// ones. TestLawsOfReplies checks that it waits less for one that keeps failing.
+func (j *judge) turnOf(r *reply) moment {
+	ready := cmp.Or(r.taken, never)
+	for _, other := range j.replies {
+		mayBeEarlier := other != r && other.offered <= r.taken
+		if !mayBeEarlier || other.phone != r.phone || other.account != r.account {
+			continue
+		}
+		if at := slices.IndexFunc(other.deliveries, func(d delivery) bool { return d.acknowledged }); at >= 0 {
+			ready = max(ready, other.deliveries[at].at)
+		}
+	}
+	return ready
 }
