@@ -14,7 +14,7 @@ import (
 // fallback template takes their texts.
 
 var contentASCIIPattern = stepPattern{
-	"send", "ascii", "text parts", "brackets password path range braces",
+	"send", "ascii", "text parts", "brackets password path range braces sign",
 	"- - later", "- - throttled unanswered rejected rejected", "- - list", "- reversed", "- open", "- - abroad",
 }
 
@@ -25,11 +25,16 @@ var asciiWordings = map[string]string{
 	"path":     `C:\data%d is full`,
 	"range":    "Room %d opens 9:00~17:00",
 	"braces":   "{no host %d found}",
+	"sign":     "User %d logs in with @Abc12!",
 }
 
 func (r *contentRequest) makeASCII(serial int) {
 	r.kind = "ascii"
-	r.text = fmt.Sprintf(asciiWordings[r.oneOf("brackets", "password", "path", "range", "braces")], serial)
+	wording := r.oneOf("brackets", "password", "path", "range", "braces", "sign")
+	if wording == "sign" && r.has("abroad") { // Its @ is read as ¡ there.
+		wording = "password"
+	}
+	r.text = fmt.Sprintf(asciiWordings[wording], serial)
 }
 
 // coding returns the change that puts a text, or a part of it, in the request's coding.

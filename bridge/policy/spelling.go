@@ -1,9 +1,17 @@
 package policy
 
-import "strings"
+import (
+	"strings"
+	"unicode"
+)
 
-// This file has the one spelling rule for all countries. It is frozen: an account whose texts it misreads
-// needs the setting default_alphabet, or UCS-2.
+// This file has the spelling rule. It is frozen: an account whose texts it misreads needs the setting
+// default_alphabet, or UCS-2.
+
+// isSpelledAsASCII applies the rule. Only the destination can tell the password @Abc12! from the offer ¡100GB!.
+func isSpelledAsASCII(octets string, to destination) bool {
+	return makesNoGSMWord(octets) || to.mainland && hasSignInPassword(octets)
+}
 
 // makesNoGSMWord reports whether ASCII has a character whose GSM 7-bit reading fits no word of any language.
 func makesNoGSMWord(octets string) bool {
@@ -29,6 +37,19 @@ func makesNoGSMWord(octets string) bool {
 			isMisplaced = s.isMisplacedLetter(i)
 		}
 		if isMisplaced {
+			return true
+		}
+	}
+	return false
+}
+
+// shortestPassword is longer than the words ¡2x1! and §29a.
+const shortestPassword = 6
+
+// hasSignInPassword reports whether ¡ or § would stand in a long word with a digit.
+func hasSignInPassword(octets string) bool {
+	for word := range strings.FieldsSeq(octets) {
+		if len(word) >= shortestPassword && strings.ContainsAny(word, "@_") && strings.ContainsFunc(word, unicode.IsDigit) {
 			return true
 		}
 	}

@@ -14,7 +14,7 @@ const (
 	gsmLetters  = gsmCapitals + gsmSmalls
 )
 
-// noGSMWord states the spelling rule. It is too slow for the accept path.
+// noGSMWord states the rule of makesNoGSMWord. It is too slow for the accept path.
 var noGSMWord = regexp.MustCompile(strings.Join([]string{
 	// ¤, or ¡, § or ¿ at the end of a word
 	"\\$|[[:alnum:]][@_`]",

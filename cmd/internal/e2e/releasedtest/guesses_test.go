@@ -21,7 +21,7 @@ var (
 	}
 
 	// The client means these in ASCII, and in GSM 7-bit.
-	asciiTexts = []string{"HK$120 paid", "Write to help@shop.example", "[DOWN] his_db", "Password: Xk2^Lq9p", "A|B|C"}
+	asciiTexts = []string{"HK$120 paid", "Write to help@shop.example", "[DOWN] his_db", "Password: Xk2^Lq9p", "A|B|C", "Log in with @Abc12!"}
 	gsmTexts   = []string{"Herr Müller, Köln", "¡Hola! ¿Mañana en ESPAÑA?", "TÜV fällig nach § 29", "Hyvää päivää"}
 )
 
