@@ -18,7 +18,8 @@ const asterisks = "****"
 //
 //   - The signature and the template's own wording.
 //   - Dates, times and amounts. A unit or the wording must show that they are such, if their clause has a
-//     [SecretWord] or the text names a password. They do not stay after that name in its clause.
+//     [SecretWord] or the text names a password. They do not stay after that name in its clause. From that
+//     clause on, a date needs a preposition, because a password can be a birthday.
 //   - Chinese words, words without a digit, and short numbers, unless there is a word for a password or a
 //     one-time code. In a link or a clause with a SecretWord, only the Chinese words stay.
 func (s *Set) Mask(text string, wordings ...string) (masked string, isReadable bool) {
@@ -121,6 +122,8 @@ type masker struct {
 	isStrict bool
 	// hasPassword is true if the secret could also look like a date or an amount.
 	hasPassword bool
+	// passwordFrom is the start of the first clause that names that password, or the end of the text.
+	passwordFrom int
 
 	inLink   []bool
 	isNamed  []bool // its clause has a SecretWord
@@ -140,10 +143,19 @@ func newMasker(text string, versions []string) *masker {
 	for _, at := range restOfLink.FindAllStringIndex(text, -1) {
 		setAll(m.inLink[at[0]:at[1]], true)
 	}
+	m.passwordFrom = len(text)
 	from := 0
 	for _, end := range clauseEnd.FindAllStringIndex(text, -1) {
-		setAll(m.isNamed[from:end[0]], SecretWord.In(text[from:end[0]]))
+		clause := text[from:end[0]]
+		isNamed := SecretWord.In(clause)
+		setAll(m.isNamed[from:end[0]], isNamed)
+		if isNamed && namesPassword(clause) {
+			m.passwordFrom = min(m.passwordFrom, from)
+		}
 		from = end[0]
+	}
+	if m.hasPassword && m.passwordFrom == len(text) { // No single clause names it, so any value can be it.
+		m.passwordFrom = 0
 	}
 	if m.isStrict && !slices.Contains(m.isNamed, true) { // Only another wording names the secret.
 		setAll(m.isNamed, true)
@@ -191,7 +203,8 @@ func (m *masker) isDateOrAmount(v span) bool {
 	}
 	shapeSuffices := !m.isNamed[v.from] && !m.hasPassword
 	hasUnit := fitsContext || strings.ContainsAny(value, units)
-	return shapeSuffices || hasUnit || finalPreposition.MatchString(before)
+	mayBeBirthday := v.from >= m.passwordFrom && strings.ContainsAny(inContext, dateUnits)
+	return shapeSuffices || hasUnit && !mayBeBirthday || finalPreposition.MatchString(before)
 }
 
 // shortestSecret is the length of the shortest value that could be a secret although the text does not name it.
@@ -223,7 +236,8 @@ func (m *masker) result() string {
 
 // These describe a date, a time or an amount, and a series of them.
 const (
-	units        = "年月日号时点分元"
+	dateUnits    = "年月日号"
+	units        = dateUnits + "时点分元"
 	currencyCode = `(CNY|RMB|HKD|USD|EUR)`
 	currency     = `([¥￥€£]|(HK|US)?\$|` + currencyCode + ` ?)`
 	currencyName = `([万美港]?元| ?` + currencyCode + `)`
