@@ -236,13 +236,21 @@ func (j *judge) checkReplies() {
 	}
 }
 
+// wentBefore reports whether r was sent first. Of two replies that arrived together, only one can have waited for the other.
+func (r *reply) wentBefore(other *reply) bool {
+	if len(r.deliveries) == 0 || len(other.deliveries) == 0 {
+		return false
+	}
+	return r.deliveries[0].at < other.deliveries[0].at
+}
+
 // turnOf returns by when a reply is in the outbox, and the client has acknowledged its phone's earlier
 // ones. TestLawsOfReplies checks that it waits less for one that keeps failing.
 func (j *judge) turnOf(r *reply) moment {
 	ready := cmp.Or(r.taken, never)
 	for _, other := range j.replies {
 		mayBeEarlier := other != r && other.offered <= r.taken
-		if !mayBeEarlier || other.phone != r.phone || other.account != r.account {
+		if !mayBeEarlier || !other.wentBefore(r) || other.phone != r.phone || other.account != r.account {
 			continue
 		}
 		if at := slices.IndexFunc(other.deliveries, func(d delivery) bool { return d.acknowledged }); at >= 0 {
