@@ -92,7 +92,8 @@ func (c *Courier) raisesProblem(e *store.Receipt) bool {
 	if e.Account == store.NoOwner || c.isLate(e) {
 		return true
 	}
-	// If nobody listens, the person's whole wait counts. So passing a reply on to an offline account ends no problem.
+	// For an account without a receiver, the age counts from when the phone sent the reply. Otherwise, passing
+	// the reply on to such an account would restart its age, and hide the problem.
 	a := c.accountOf(e)
 	isOffline := a != nil && a.Webhook == "" && !c.hasReceiver(e.Account)
 	return isOffline && c.node.Now().Sub(sentAt(e)) > operator.SlowOutbox
