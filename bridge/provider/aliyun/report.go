@@ -96,3 +96,15 @@ func meaning(code string, said reportOutcome) (store.Ending, string) {
 	}
 	return store.EndUndeliverable, errcode.Other
 }
+
+// ReportErrs is like [Errs], for the codes of delivery reports.
+func ReportErrs() map[string]string {
+	errs := map[string]string{}
+	for code, fields := range reportCodes {
+		errs[code] = fields.err
+	}
+	for _, prefix := range carrierPrefixes {
+		errs[prefix+"*"] = errcode.CarrierCode
+	}
+	return errs
+}

@@ -138,3 +138,12 @@ var families = []row{
 	{"NoPermission", classAccount, store.EndRejected, errcode.Permission, csSysErr},
 	{"Missing", classPermanent, store.EndRejected, errcode.Parameter, csFail},
 }
+
+// Errs returns the receipt's "err" for each result code of a call, for the manual. A final "*" marks a prefix.
+func Errs() map[string]string {
+	errs := map[string]string{}
+	for _, line := range builtin.Lines() {
+		errs[line.Code] = line.Err
+	}
+	return errs
+}

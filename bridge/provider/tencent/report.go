@@ -57,22 +57,33 @@ func (r *report) result(now time.Time) provider.Found {
 	return f
 }
 
+// deliveryFailures has the carriers' error codes whose meaning is known.
+var deliveryFailures = map[string]struct {
+	ending store.Ending
+	err    string
+}{
+	"MK:0000":          {store.EndUndeliverable, errcode.NoSuchNumber},
+	"MK:0001":          {store.EndUndeliverable, errcode.NoSuchNumber},
+	"MK00001":          {store.EndUndeliverable, errcode.NoSuchNumber},
+	"MK:0012":          {store.EndUndeliverable, errcode.NoSuchNumber},
+	codeUnicomNoNumber: {store.EndUndeliverable, errcode.NoSuchNumber},
+
+	"EXPIRED": {store.EndExpired, errcode.Expired},
+	"UNDELIV": {store.EndUndeliverable, errcode.CarrierState},
+	"REJECTD": {store.EndRejected, errcode.CarrierState},
+	"UNKNOWN": {store.EndUnknown, errcode.CarrierState},
+
+	// The carrier's SMS centre sent no report.
+	"MC:0001": {store.EndUnknown, errcode.CarrierCode},
+	"MC:0151": {store.EndUnknown, errcode.CarrierCode},
+}
+
 // failedDelivery maps a carrier's error code to the state and the "err" field of a receipt.
 func failedDelivery(code string) (store.Ending, string) {
-	switch code {
-	case "MK:0000", "MK:0001", "MK00001", "MK:0012", codeUnicomNoNumber: // The number does not exist.
-		return store.EndUndeliverable, errcode.NoSuchNumber
-	case "EXPIRED":
-		return store.EndExpired, errcode.Expired
-	case "UNDELIV":
-		return store.EndUndeliverable, errcode.CarrierState
-	case "REJECTD":
-		return store.EndRejected, errcode.CarrierState
-	case "UNKNOWN":
-		return store.EndUnknown, errcode.CarrierState
-	case "MC:0001", "MC:0151": // The carrier's SMS centre sent no report.
-		return store.EndUnknown, errcode.CarrierCode
-	case "":
+	if failure, known := deliveryFailures[code]; known {
+		return failure.ending, failure.err
+	}
+	if code == "" {
 		return store.EndUndeliverable, errcode.Other
 	}
 	return store.EndUndeliverable, errcode.CarrierCode

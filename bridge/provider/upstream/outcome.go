@@ -106,6 +106,18 @@ var statuses = map[smpp.Status]provider.Answer{
 	smpp.StatusInvOptParamVal:    rejected("", errcode.Parameter),
 }
 
+// Errs returns the receipt's "err" for each known value of Answer.Code, for the manual.
+func Errs() map[string]string {
+	errs := map[string]string{}
+	for code, a := range answers {
+		errs[code] = a.Err
+	}
+	for status, a := range statuses {
+		errs[status.String()] = a.Err
+	}
+	return errs
+}
+
 // refusal returns the Answer for a status other than ESME_ROK.
 func refusal(st smpp.Status) provider.Answer {
 	a, ok := statuses[st]
