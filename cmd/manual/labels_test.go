@@ -65,8 +65,12 @@ func TestChinesePagesQuoteTheLabelsOfTheConsole(t *testing.T) {
 	labels := chineseLabels(t)
 	quotation := regexp.MustCompile(`"([A-Z][^"]*?)…?"`) // Buttons and pages begin with a capital letter.
 	for _, name := range sources(t, "zh") {
-		for i, english := range pages()["en/"+path.Base(name)] {
-			translation := strings.ReplaceAll(pages()[name][i].markdown, "…”", "”")
+		translations := map[string]string{} // by anchor
+		for _, s := range pages()[name] {
+			translations[s.anchor] = strings.ReplaceAll(s.markdown, "…”", "”")
+		}
+		for _, english := range pages()["en/"+path.Base(name)] {
+			translation := translations[english.anchor]
 			isInTranslation := func(label string) bool { return strings.Contains(translation, "“"+label+"”") }
 			sentences := codeSpan.ReplaceAllString(unwrap(prose(english)), "")
 			for _, m := range quotation.FindAllStringSubmatch(sentences, -1) {

@@ -12,7 +12,7 @@ import (
 
 var (
 	codeSpan   = regexp.MustCompile("`[^`]+`")
-	linkTarget = regexp.MustCompile(`\]\((?:\.\./en/)?([a-z-]+\.md[^)]*|#[^)]+)\)`) // a page or an anchor, but no picture
+	linkTarget = regexp.MustCompile(`\]\(([a-z-]+\.md[^)]*|#[^)]+)\)`) // a page or an anchor, but no picture
 )
 
 // countedMarkup has the elements whose words are translated, so that only their number can be compared.
@@ -22,20 +22,11 @@ var countedMarkup = map[string]*regexp.Regexp{
 	"a bold text": regexp.MustCompile(`\*\*`),
 }
 
-func TestOnlyTwoPagesAreEnglish(t *testing.T) {
-	english := []string{"keys.md", "measurements.md"}
+func TestChineseReadersStayInChinese(t *testing.T) {
 	translated := sources(t, "zh")
 	for _, name := range sources(t, "en") {
-		if page := path.Base(name); !slices.Contains(english, page) && !slices.Contains(translated, "zh/"+page) {
+		if !slices.Contains(translated, "zh/"+path.Base(name)) {
 			t.Errorf("%s has no translation", name)
-		}
-	}
-	link := regexp.MustCompile(`(（英文）)?\]\((\.\./en/)?([a-z-]+\.md)`)
-	for _, name := range translated {
-		for _, m := range link.FindAllStringSubmatch(read(name), -1) {
-			if isEnglish := slices.Contains(english, m[3]); isEnglish != (m[1] != "") || isEnglish != (m[2] != "") {
-				t.Errorf("%s links to %s%s; only links to %v lead to ../en/, and their texts end with （英文）", name, m[2], m[3], english)
-			}
 		}
 	}
 }
@@ -48,10 +39,10 @@ func TestChinesePagesFollowTheirSources(t *testing.T) {
 			t.Errorf("%s has changed since it was translated. Make the same change in %s (git log -p cmd/manual/%[1]s shows it), then replace that page's first line with:\n%[3]s", source, name, stamp)
 		}
 		translated := map[string]section{}
-		for _, s := range split(read(name), "zh") {
+		for _, s := range split(written(name)) {
 			translated[s.anchor] = s
 		}
-		for _, s := range split(read(source), "en") {
+		for _, s := range split(written(source)) {
 			z, ok := translated[s.anchor]
 			delete(translated, s.anchor)
 			switch blocks := codeBlock.FindAllString(s.markdown, -1); {
