@@ -29,6 +29,12 @@ func TestChineseReadersStayInChinese(t *testing.T) {
 			t.Errorf("%s has no translation", name)
 		}
 	}
+	englishLink := regexp.MustCompile(`\]\(\.\./en/[^)]*\)|（英文）\]`)
+	for _, name := range translated {
+		for _, link := range englishLink.FindAllString(read(name), -1) {
+			t.Errorf("%s has %s; link to the Chinese page, without ../en/ and （英文）", name, link)
+		}
+	}
 }
 
 func TestChinesePagesFollowTheirSources(t *testing.T) {
