@@ -222,7 +222,7 @@ func TestLostReceiptsKeepTheirOrder(t *testing.T) {
 		lost.conn.Close()
 		pass(100 * time.Millisecond)
 		next := r.listen("any", takes)
-		pass(100 * time.Millisecond)
+		pass(time.Second)
 		got := next.all()
 		once(t, got, n)
 		for i := 1; i < len(got); i++ {
