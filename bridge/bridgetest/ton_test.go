@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"smppbridge/bridge"
+	"smppbridge/bridge/policy"
 	"smppbridge/smpp"
 	"smppbridge/store"
 )
@@ -41,6 +42,28 @@ func (e *esme) reaches(t *testing.T, addr, want string) {
 			t.Errorf("status for %q to %s = %v, want %v", m[0], addr, got, status)
 		}
 	}
+}
+
+func TestNumberOfTwoCountriesIsRefusedWithItsCause(t *testing.T) {
+	inRig(t, func(t *testing.T, r *rig) {
+		r.putPolicy(strings.Replace(numbersPolicy, "system_id: any,", `system_id: any, country_code: "852",`, 1))
+		pass(time.Second)
+		for _, tt := range []struct{ form, advice string }{
+			{"content=to+x&phone=" + twoCountries, "86 or +1"},
+			{"content=家x&phone=138-0013-8000", "86 or +1"},
+			{"content=哪x&phone=%2B" + twoCountries, "numbers: international"},
+		} {
+			if got := r.post(tt.form, 400, smpp.StatusInvDstAdr).Message; !strings.Contains(got, tt.advice) {
+				t.Errorf("answer to %s = %q, want the advice %q", tt.form, got, tt.advice)
+			}
+		}
+		for _, form := range []string{"content=to+x&phone=%2B" + twoCountries, "content=to+x&phone=91234567", "content=家x&phone=" + with86} {
+			r.post(form, 200, 0)
+		}
+		// An opt-out or a search covers both countries, and needs no country code.
+		_, err := policy.NormalizePhone(twoCountries, 0, "852")
+		wantValue(t, "error of an operator's number", err, nil)
+	})
 }
 
 func TestTON1FollowsKeyOrEvidence(t *testing.T) {
