@@ -130,13 +130,34 @@ func TestEveryDocumentedCodeHasItsOutcome(t *testing.T) {
 
 func TestUnclearAnswersAreUncertain(t *testing.T) {
 	for body, status := range map[string]int{
-		`{"ResponseCode":"NEW_CODE"}`: 200, `{"ResponseCode":"isv.NEW_CODE"}`: 200, `{"Code":"New.Code"}`: 400,
-		`{"ResponseCode":"unreachable"}`: 200, `{"ResponseCode":"BAD_471153"}`: 200, `{"Code":"OK"}`: 200,
+		`{"ResponseCode":"isp.NEW_CODE"}`: 200, `{"ResponseCode":"ONLINE_BILLING_FAILED"}`: 200, `{"Code":"OK"}`: 200,
+		`{"ResponseCode":"BAD_471153"}`: 500, `{"Code":"New.Code"}`: 408,
 		`{"ResponseCode":"OK"}`: 400, `{"Code":"AMOUNT_NOT_ENOUGH"}`: 500, `null`: 200,
 	} {
 		a := respond(t, status, body).Send(t.Context(), textCall("6591234567"))
 		if a.Kind != store.OutcomeUncertain || strings.Contains(fmt.Sprint(a), "471153") {
 			t.Errorf("HTTP status %d, body %s: answer = %+v, want an uncertain outcome that does not reveal the one-time code", status, body, a)
+		}
+	}
+}
+
+func TestUnknownCodesAreTreatedAsAtTheChinaSite(t *testing.T) {
+	for _, tt := range []struct {
+		body   string
+		status int
+		want   store.OutcomeKind
+	}{
+		{`{"ResponseCode":"NEW_CODE"}`, 200, store.OutcomeRejected},
+		{`{"ResponseCode":"isv.NEW_CODE"}`, 200, store.OutcomeRejected},
+		{`{"ResponseCode":"BAD_471153"}`, 200, store.OutcomeRejected},
+		{`{"ResponseCode":"unreachable"}`, 200, store.OutcomeRejected},
+		{`{"Code":"New.Code","RequestId":"1"}`, 400, store.OutcomeRetry},
+		{`{"ResponseCode":"PRODUCT_NOT_SUBSCRIBED"}`, 200, store.OutcomeRetry},
+		{`{"ResponseCode":"ACCOUNT_ILLEGAL"}`, 200, store.OutcomeRetry},
+	} {
+		a := respond(t, tt.status, tt.body).Send(t.Context(), textCall("6591234567"))
+		if a.Kind != tt.want || strings.Contains(fmt.Sprint(a), "471153") {
+			t.Errorf("HTTP status %d, body %s: answer = %+v, want outcome %v without the one-time code", tt.status, tt.body, a, tt.want)
 		}
 	}
 }
