@@ -37,11 +37,11 @@ func (b *Bridge) Uncertain(ctx context.Context, after uint64, limit int) (list [
 		list[i] = operator.Uncertain{
 			MessageID: m.Shape.Spell(u.Number), SystemID: m.Account, Class: m.Class, Template: m.TemplateCode,
 			Route: u.Route, OutID: u.OutID, Messages: u.Members, Since: store.FromMillis(u.Since).UTC(), AskAt: store.FromMillis(u.DueAt).UTC(),
-			Then: pol.ClassOf(u.Message).OnUncertain, Number: uint64(u.Number),
+			Then: "report", Number: uint64(u.Number),
 			Phone: shownPhone(b.state.Store, m, &u.Status, provider.MaskNumber(m.Phone)),
 		}
-		if u.Status.NoSecond && pol.LateCancelPreventsRetry(*m) {
-			list[i].Then = "report"
+		if b.outcomes.ResendsIfNotFound(pol, u) {
+			list[i].Then = "resend"
 		}
 	}
 	return list, int(b.state.Store.Figures().Messages[store.StateUncertain]), nil

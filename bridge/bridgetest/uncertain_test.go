@@ -1,6 +1,7 @@
 package bridgetest
 
 import (
+	"context"
 	"strings"
 	"testing"
 	"time"
@@ -53,6 +54,51 @@ func TestUncertainIsListed(t *testing.T) {
 			t.Errorf("after the provider confirmed delivery: list = %+v, total = %d (%v); want no messages", list, total, err)
 		}
 	})
+}
+
+// A silentQuerier finds no message, which proves nothing.
+type silentQuerier struct{}
+
+func (silentQuerier) Query(context.Context, provider.Query) (provider.Found, error) {
+	return provider.Found{}, nil
+}
+
+func TestUncertainAnnouncesWhatHappens(t *testing.T) {
+	for _, tt := range []struct {
+		name, route string
+		querier     provider.Querier
+		want        string
+	}{
+		{"dysmsapi", `endpoint: "127.0.0.1:1"`, nil, "resend"},
+		{"aliyun-intl", "kind: aliyun-intl", silentQuerier{}, "report"},
+		{"smpp", `kind: smpp, endpoint: "127.0.0.1:1", credentials: smsc`, nil, "report"},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			inRig(t, func(t *testing.T, r *rig) {
+				r.putPolicy(`
+signatures: [测试]
+templates: [{code: SMS_2, class: notice, text: "hello ${name}", aliyun_intl: {id: SMS_72}}]
+routes: [{name: only, ` + tt.route + `}]
+accounts: [{system_id: any, password_hash: "HASH", sign_name: 测试}]
+`)
+				pass(time.Second)
+				if tt.name == "smpp" {
+					r.api.find = func(string) (provider.Found, error) { return provider.Found{}, provider.ErrCannotAsk }
+				}
+				r.onCall(func(provider.Call) provider.Answer { return provider.Answer{Kind: store.OutcomeUncertain, Whole: true} })
+				r.bind("any", smpp.Transmitter).accepted("hello Li")
+				pass(time.Second)
+				r.onCall(nil)
+				list, _, err := r.Uncertain(t.Context(), 0, 1)
+				if err != nil || len(list) != 1 {
+					t.Fatalf("uncertain messages = %v (%v), want one", list, err)
+				}
+				wantValue(t, "the announcement", list[0].Then, tt.want)
+				pass(10 * time.Minute)
+				wantValue(t, "it is sent again", len(r.api.called()) > 1, tt.want == "resend")
+			}, func(c *bridge.Config) { c.QuerierOf = func(string) provider.Querier { return tt.querier } })
+		})
+	}
 }
 
 // inCancel runs f on a bridge whose sending is paused. Account "any" has 607 queued messages,
