@@ -63,3 +63,26 @@ func TestOutcomeOfABatch(t *testing.T) {
 		})
 	}
 }
+
+func TestGatewayLimitOpensOnlyACircuitThatHelps(t *testing.T) {
+	gatewayLimit := provider.Answer{Kind: store.OutcomeRetry, Throttled: true, Outage: true, Code: "proxy_limit", Whole: true}
+	for _, tt := range []struct {
+		name, account string
+		othersPass    bool
+		wantOpen      bool
+	}{
+		{"other calls pass", "main", true, false},
+		{"no call passes", "main", false, true},
+		{"a backup route can take them", "any", true, true},
+	} {
+		inRefusingRig(t, tt.name, refusalPolicy, func(_ *testing.T, r *refusingRig) {
+			if tt.othersPass {
+				r.wantSent(atOnce, r.accept(tt.account, "知hello", 1)...)
+			}
+			r.fail(gatewayLimit, allCalls)
+			r.accept(tt.account, "知hello", 2*circuitFailures)
+			pass(atOnce)
+			r.wantOpen("a1", tt.wantOpen)
+		})
+	}
+}
