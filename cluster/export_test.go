@@ -23,9 +23,6 @@ func (n *Node) StartElection() error {
 	return n.trans.TimeoutNow(id, addr, req, &raft.TimeoutNowResponse{})
 }
 
-// SubjectLeaderGone asks a follower whether its leader is gone.
-const SubjectLeaderGone = subjectLeaderGone
-
 // Silence returns how long n has not heard from a leader.
 func (n *Node) Silence() time.Duration { return time.Since(n.raft.LastContact()) }
 

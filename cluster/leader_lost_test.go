@@ -1,7 +1,6 @@
 package cluster_test
 
 import (
-	"context"
 	"fmt"
 	"slices"
 	"testing"
@@ -259,20 +258,5 @@ func TestWakingFollowersDoNotDeposeTheLeader(t *testing.T) {
 				s.wantNoElection()
 			})
 		}
-	}
-}
-
-// A member of 0.24.0 waits for a silent leader's answer, and so gives none itself.
-func TestLostHostAmongOlderMembers(t *testing.T) {
-	for _, size := range []int{3, 5} {
-		faketime.Run(t, fmt.Sprintf("%d nodes", size), func(t *testing.T) {
-			s := newFailoverSite(t, size, nil)
-			s.Node(s.followers[0]).Answer(cluster.SubjectLeaderGone, func(ctx context.Context, _ string, _ []byte) ([]byte, error) {
-				<-ctx.Done()
-				return nil, ctx.Err()
-			})
-			s.Isolate(s.leader, clustertest.Drop)
-			s.ProposeOn(s.LeaderOf(s.followers...), new(store.Put))
-		})
 	}
 }

@@ -71,7 +71,7 @@ func (d *driver) next() Command {
 	if d.skips != nil && d.h.ClusterVersion() >= 4 && d.chance(6) {
 		return d.skipOrHold()
 	}
-	if d.h.ClusterVersion() >= MinVersion && d.chance(6) {
+	if d.h.ClusterVersion() >= RepliesVersion-1 && d.chance(6) {
 		if d.h.ClusterVersion() >= RepliesVersion && d.chance(50) {
 			return d.passOn()
 		}

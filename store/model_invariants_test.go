@@ -23,7 +23,7 @@ func TestInvariants(t *testing.T) {
 		d := &driver{h: h, rnd: rand.New(rand.NewPCG(seed, 5)), inc: 1, skips: &m.modelSkips}
 		m.met = met
 		before := map[Number]Status{}
-		if raise := (&Raise{Version: []uint64{0, Version, MinVersion}[seed%3]}); raise.Version != 0 {
+		if raise := (&Raise{Version: []uint64{0, Version, Version - 1}[seed%3]}); raise.Version != 0 {
 			h.apply(raise)
 			m.apply(h.now, raise)
 		}

@@ -1,7 +1,6 @@
 package bridgetest
 
 import (
-	"errors"
 	"fmt"
 	"strings"
 	"sync"
@@ -83,20 +82,12 @@ func TestClientWithShortBindsGetsPastAStuckReply(t *testing.T) {
 }
 
 func TestLateReplyIsTakenFromABoundClient(t *testing.T) {
-	for name, tt := range map[string]struct {
-		version  uint64
-		responds bool
-		want     error
-	}{
-		"busy":           {store.RepliesVersion, true, nil},
-		"silent":         {store.RepliesVersion, false, nil},
-		"during upgrade": {store.RepliesVersion - 1, true, delivery.ErrMidUpgrade},
-	} {
+	for name, responds := range map[string]bool{"busy": true, "silent": false} {
 		t.Run(name, func(t *testing.T) {
-			inRigAt(t, tt.version, func(t *testing.T, r *rig) {
+			inRig(t, func(t *testing.T, r *rig) {
 				r.putPolicy(incomingPolicy)
 				pass(time.Second)
-				former := r.listen("bank", func(string) (smpp.Status, bool) { return 0x64, tt.responds })
+				former := r.listen("bank", func(string) (smpp.Status, bool) { return 0x64, responds })
 				defer former.conn.Close()
 				offers := func() int {
 					former.mu.Lock()
@@ -111,34 +102,14 @@ func TestLateReplyIsTakenFromABoundClient(t *testing.T) {
 
 				r.jump(1, operator.SlowOutbox)
 				wantValue(t, "it is untaken", r.Replies().IsUntaken(reply), true)
-				if err := r.Replies().PassOn(t.Context(), reply, "deep"); !errors.Is(err, tt.want) {
-					t.Fatalf("PassOn of a late reply = %v, want %v", err, tt.want)
-				}
+				wantValue(t, "a late reply", r.Replies().PassOn(t.Context(), reply, "deep"), nil)
 				before := offers()
 				pass(40 * time.Second)
-				wantValue(t, "the former client is offered it again", offers() > before, tt.want != nil)
-				wantValue(t, "it has moved", store.OutboxReplies(r.state.Store, "deep") == 1, tt.want == nil)
+				wantValue(t, "the former client is offered it again", offers() > before, false)
+				wantValue(t, "it has moved", store.OutboxReplies(r.state.Store, "deep") == 1, true)
 			})
 		})
 	}
-}
-
-func TestBelowTheRepliesVersionNothingIsOverlooked(t *testing.T) {
-	inRigAt(t, store.RepliesVersion-1, func(t *testing.T, r *rig) {
-		r.putPolicy(incomingPolicy)
-		pass(time.Second)
-		r.comes(up("hi"))
-		reply, err := r.Replies().Reply(1)
-		wantValue(t, "error", err, nil)
-		wantValue(t, "the first operator", r.Replies().PassOn(t.Context(), reply, "deep"), nil)
-		wantValue(t, "the second operator", r.Replies().PassOn(t.Context(), reply, "shop"), delivery.ErrReplyGone)
-		wantValue(t, "replies", r.state.Store.Figures().Incoming, 1)
-
-		wantValue(t, "the text", r.bind("deep", smpp.Receiver).hears(0x65), "hi")
-		pass(time.Second)
-		wantValue(t, "refused replies", r.metric("incoming_deliveries_total", "result=refused"), 1)
-		wantValue(t, "deleted replies", r.metric("incoming_deliveries_total", "result=deleted"), 1)
-	})
 }
 
 func TestUncollectedRepliesAreCountedFor72Hours(t *testing.T) {

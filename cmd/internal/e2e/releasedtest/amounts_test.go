@@ -3,7 +3,6 @@ package releasedtest
 import (
 	"fmt"
 	"slices"
-	"strings"
 )
 
 // plainAmounts lose their commas in a variable of the default kind. otherNumbers never do.
@@ -30,8 +29,4 @@ func amounts(g *traffic) {
 			}
 		}
 	}
-}
-
-func (c *testCase) hasPlainAmount() bool {
-	return slices.ContainsFunc(plainAmounts, func(value string) bool { return strings.HasPrefix(c.text, amountInDefaultKind+value+"。") })
 }

@@ -12,9 +12,6 @@ import (
 // is refused. After an undo or a second replacement, only the key "ambiguous" still shows that. Without
 // it, the same call would be accepted, and the phone would get swapped values.
 
-// ambiguousVersion is the first cluster version that knows the key "ambiguous".
-const ambiguousVersion = 17
-
 // unmarkedCodes returns the former codes of next that are ambiguous in old, but lack the key.
 func unmarkedCodes(old, next *configs.Policy) (codes []string) {
 	entries := entriesByCode(old)
