@@ -37,15 +37,15 @@ func (c *commandRate) take(interval time.Duration) time.Duration {
 
 // drained reports whether the planned API calls cover all due messages. It returns false if no
 // call is planned.
-func (dr *roundPlan) drained() bool {
-	for i := range dr.lanes {
-		for _, q := range dr.lanes[i].backlogs {
+func (plan *roundPlan) drained() bool {
+	for i := range plan.lanes {
+		for _, q := range plan.lanes[i].backlogs {
 			if len(q.sources) > 0 || len(q.waiting) > 0 || q.reads == 0 {
 				return false
 			}
 		}
 	}
-	return len(dr.calls) > 0
+	return len(plan.calls) > 0
 }
 
 // awaitMoreMessages delays the next Begin command if these commands are frequent. It waits

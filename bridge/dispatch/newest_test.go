@@ -40,19 +40,19 @@ func TestOlderMessageAfterNewerOnes(t *testing.T) {
 				}
 			}
 			r.planner.newest = newNewest(r.node)
-			dr := r.planRound(64)
-			r.dropOutdated(dr)
+			plan := r.planRound(64)
+			r.dropOutdated(plan)
 			got := waits
-			if len(dr.calls) > 0 {
+			if len(plan.calls) > 0 {
 				got = sent
-			} else if len(dr.closing) > 0 {
+			} else if len(plan.closing) > 0 {
 				got = ends
 			}
 			if got != tt.want {
 				t.Errorf("the older message %s, want that it %s", got, tt.want)
 			}
-			if freed := got != sent; dr.more != freed {
-				t.Errorf("the next round starts at once = %t, want %t", dr.more, freed)
+			if freed := got != sent; plan.more != freed {
+				t.Errorf("the next round starts at once = %t, want %t", plan.more, freed)
 			}
 		})
 	}
@@ -68,10 +68,10 @@ func TestOlderMessageEndsAcrossAReplacement(t *testing.T) {
 			t.Fatal(err)
 		}
 		r.planner.newest = newNewest(r.node)
-		dr := r.planRound(64)
-		r.dropOutdated(dr)
-		if len(dr.closing) != 1 || dr.closing[0].Err != errcode.Superseded {
-			t.Errorf("ended messages = %+v, want one with err %s", dr.closing, errcode.Superseded)
+		plan := r.planRound(64)
+		r.dropOutdated(plan)
+		if len(plan.closing) != 1 || plan.closing[0].Err != errcode.Superseded {
+			t.Errorf("ended messages = %+v, want one with err %s", plan.closing, errcode.Superseded)
 		}
 	})
 }
@@ -79,9 +79,9 @@ func TestOlderMessageEndsAcrossAReplacement(t *testing.T) {
 func TestNewestMessageKeepsTheNextRoundDue(t *testing.T) {
 	inRigWith(t, "a limit on reads was reached", newestPolicy, func(t *testing.T, r *rig) {
 		r.acceptTo("main", "知hello", 1)
-		dr := r.planRound(64)
-		dr.more = true
-		if r.dropOutdated(dr); !dr.more {
+		plan := r.planRound(64)
+		plan.more = true
+		if r.dropOutdated(plan); !plan.more {
 			t.Error("the next round no longer starts at once")
 		}
 	})

@@ -22,9 +22,9 @@ func TestPlanDoesNotOutliveItsRules(t *testing.T) {
 		inRigWith(t, tt.name, rigPolicy, func(t *testing.T, r *rig) {
 			r.acceptTo("main", "知hello", 1)
 			r.updateRules()
-			dr := r.planRound(64)
+			plan := r.planRound(64)
 			tt.change(r)
-			if _, valid := r.stillValid(dr); valid != tt.want {
+			if _, valid := r.stillValid(plan); valid != tt.want {
 				t.Errorf("the plan is valid = %t, want %t", valid, tt.want)
 			}
 			if kept := r.updateRules(); kept != tt.want {
@@ -44,12 +44,12 @@ func TestPlanIsInvalidIfThePausesCannotBeRead(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		r.pause(policy.PauseRoute, "a1")
 		r.updateRules()
-		dr := r.planRound(64)
+		plan := r.planRound(64)
 		r.node.Store = statetest.OpenStore(t)
 		if err := r.node.Store.Close(); err != nil {
 			t.Fatal(err)
 		}
-		if _, valid := r.stillValid(dr); valid {
+		if _, valid := r.stillValid(plan); valid {
 			t.Error("the plan is valid")
 		}
 	})

@@ -15,13 +15,13 @@ func TestProbeSkipsUncheckedMessages(t *testing.T) {
 		fresh := r.acceptTo("main", "知hello", 999)
 		c := r.trip("a1")
 		c.tryHalfOpen(c.until)
-		dr := r.newPlan(64)
-		r.planner.prepare(dr)
+		plan := r.newPlan(64)
+		r.planner.prepare(plan)
 		r.planner.unchecked = r.status(fresh).AcceptedAt
-		if err := r.planner.planProbes(dr); err != nil || len(dr.calls) != 1 {
-			t.Fatalf("calls = %d, err = %v; want one probe and no error", len(dr.calls), err)
+		if err := r.planner.planProbes(plan); err != nil || len(plan.calls) != 1 {
+			t.Fatalf("calls = %d, err = %v; want one probe and no error", len(plan.calls), err)
 		}
-		if got := dr.calls[0].members[0].Number; got != fresh {
+		if got := plan.calls[0].members[0].Number; got != fresh {
 			t.Errorf("the probe is message %d, want %d", got, fresh)
 		}
 	})
