@@ -70,10 +70,21 @@ func BenchmarkHTTPSend(b *testing.B) {
 
 // BenchmarkSubmit measures the path from submit_sm to submit_sm_resp. One session submits as
 // fast as its window allows. The store does not fsync.
-func BenchmarkSubmit(b *testing.B) {
+func BenchmarkSubmit(b *testing.B) { benchSubmit(b, "any", submitSM("您好"), smpp.StatusOK) }
+
+// BenchmarkRefusedSubmit is like BenchmarkSubmit, for a flood of refusals. It does not store them.
+func BenchmarkRefusedSubmit(b *testing.B) {
+	badNumber := submitSM("您好")
+	badNumber.DestinationAddr = "123"
+	b.Run("number", func(b *testing.B) { benchSubmit(b, "any", badNumber, smpp.StatusInvDstAdr) })
+	b.Run("text", func(b *testing.B) { benchSubmit(b, "otp", submitSM("您好"), smpp.StatusInvDftMsgID) })
+	b.Run("value", func(b *testing.B) { benchSubmit(b, "otp", submitSM("您的验证码是1。"), smpp.StatusInvDftMsgID) })
+}
+
+func benchSubmit(b *testing.B, account string, m *smpp.SubmitSM, want smpp.Status) {
 	r := benchRig(b, newForgetful)
-	e := r.bind("any", smpp.Transmitter)
-	pdu := smpp.Append(nil, smpp.StatusOK, 7, submitSM("您好"))
+	e := r.bind(account, smpp.Transmitter)
+	pdu := smpp.Append(nil, smpp.StatusOK, 7, m)
 	b.ReportAllocs()
 	b.ResetTimer()
 	go func() {
@@ -89,7 +100,7 @@ func BenchmarkSubmit(b *testing.B) {
 		if err != nil {
 			b.Fatal(err)
 		}
-		if h.ID == smpp.SubmitSMRespID && h.Status == smpp.StatusOK {
+		if h.ID == smpp.SubmitSMRespID && h.Status == want {
 			answered++
 		}
 	}

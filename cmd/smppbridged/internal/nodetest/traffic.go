@@ -28,13 +28,7 @@ func RetryUntilOK(try func() error) (err error) {
 // FailThirdTime submits a message and posts the delivery report INVALID_NUMBER.
 func (s *System) FailThirdTime(c *Client, to string) {
 	s.T.Helper()
-	record := deadnumbers.Removal("test", to)
-	for _, days := range []int{-3, -2} {
-		record.Value = binary.BigEndian.AppendUint64(record.Value, uint64(time.Now().AddDate(0, 0, days).UnixMilli()))
-	}
-	if _, err := s.Cluster.Propose(s.T.Context(), &store.Put{Items: []store.PutItem{record}}); err != nil {
-		s.T.Fatal(err)
-	}
+	s.PutDeadNumberFailures("test", to, 3, 2)
 	id := c.MustSubmit(to, "hello")
 	s.Sync()
 	s.Eventually("the message is sent", func() bool { return s.State(id) == store.StateSent })
@@ -42,6 +36,18 @@ func (s *System) FailThirdTime(c *Client, to string) {
 	sent := ledger[len(ledger)-1]
 	s.Push("/callback/"+CallbackSecret+"/smsreport", fmt.Sprintf(`[{"phone_number":%q,"success":false,"err_code":"INVALID_NUMBER","biz_id":%q,"out_id":%q}]`, to, sent.BizID, sent.OutID))
 	c.Receipt(id)
+}
+
+// PutDeadNumberFailures records that a number was reported as nonexistent on earlier days, oldest first.
+func (s *System) PutDeadNumberFailures(account, phone string, daysAgo ...int) {
+	s.T.Helper()
+	record := deadnumbers.Removal(account, phone)
+	for _, days := range daysAgo {
+		record.Value = binary.BigEndian.AppendUint64(record.Value, uint64(time.Now().AddDate(0, 0, -days).UnixMilli()))
+	}
+	if _, err := s.Cluster.Propose(s.T.Context(), &store.Put{Items: []store.PutItem{record}}); err != nil {
+		s.T.Fatal(err)
+	}
 }
 
 // PushIncoming posts incoming messages to the node's callback URL, as Alibaba Cloud does. The
