@@ -44,3 +44,20 @@ templates: [{code: SMS_1, text: "pay ${sum} to ${name}", %s}]
 		}
 	}
 }
+
+// The audit's rules and the policy's own warnings both find some variables without their $.
+func TestLintNamesALostDollarOnce(t *testing.T) {
+	for _, variable := range []string{"{shop}", "#shop#"} {
+		file := filepath.Join(t.TempDir(), "policy.yaml")
+		policy := `{signatures: [速通银行], routes: [{name: main}], templates: [{code: SMS_1, class: notice, text: "pay ${sum} at ` + variable + `"}]}`
+		if err := os.WriteFile(file, []byte(policy), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		for flag, want := range map[string]int{"--audit-rules=true": 1, "--audit-rules=false": 0} {
+			out, err := runCommand(t, "", "template", "lint", "--policy", file, flag)
+			if got := strings.Count(out, "is fixed text"); got != want {
+				t.Errorf("%s with %s: findings = %d, want %d (error: %v):\n%s", variable, flag, got, want, err, out)
+			}
+		}
+	}
+}

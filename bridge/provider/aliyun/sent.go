@@ -76,6 +76,14 @@ func ErrorCode(err error) string {
 	return ""
 }
 
+// ErrorAction returns the API action that has failed, such as "QuerySendDetails", or "".
+func ErrorAction(err error) string {
+	if e, ok := errors.AsType[*callError](err); ok {
+		return e.action
+	}
+	return ""
+}
+
 // AnsweredCode returns the whole code with which Alibaba Cloud has refused a query or a request
 // for a queue, such as "InvalidAccessKeyId.AccessPolicyDenied". ErrorCode gives only its family.
 // The result is "" if no such answer came. It is meant for a terminal, not for a log.
