@@ -11,7 +11,7 @@ import (
 )
 
 // This file has the client and the SMSC of TestLawsOfContent that mean ASCII by data_coding 0. Only the
-// fallback template takes their texts.
+// fallback template takes their texts. If the account names the alphabet gsm, the client means that abroad.
 
 var contentASCIIPattern = stepPattern{
 	"send", "ascii", "text parts", "brackets password path range braces sign",
@@ -37,17 +37,23 @@ func (r *contentRequest) makeASCII(serial int) {
 	r.text = fmt.Sprintf(asciiWordings[wording], serial)
 }
 
+// makeGSM writes a text that the spelling rule would take for ASCII.
+func (r *contentRequest) makeGSM(serial int) {
+	r.kind = "gsm"
+	r.text = fmt.Sprintf("Paiement %d reÇu, 5 ¤ en tout", serial)
+}
+
 // coding returns the change that puts a text, or a part of it, in the request's coding.
 func (r *contentRequest) coding(text string) func(*smpp.SubmitSM) {
 	if r.has("ascii") {
-		return raw(smpp.DataCodingDefault, text)
+		return raw(smpp.DataCodingDefault, strings.NewReplacer("Ç", "\t", "¤", "$").Replace(text))
 	}
 	return func(*smpp.SubmitSM) {}
 }
 
 // forwardedText returns what a route that takes texts makes of a message. The caller must hold s.mu.
 func (s *contentStage) forwardedText(to *provider.Recipient) string {
-	if !s.submits[to.Phone].has("ascii") {
+	if s.submits[to.Phone].kind != "ascii" {
 		return to.Original.Text
 	}
 	sent, err := smpptext.Encode(&configs.RouteSMPP{Alphabet: "gsm"}, to)

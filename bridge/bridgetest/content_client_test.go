@@ -96,6 +96,9 @@ func (s *contentStage) newRequest(step sceneStep) *contentRequest {
 	if step.has("ascii") {
 		r.makeASCII(s.serial)
 	}
+	if step.has("ascii") && step.has("abroad") && s.site.has("named-gsm") {
+		r.makeGSM(s.serial)
+	}
 	if step.has("later") || step.has("replaced") {
 		r.sendAt = s.node.Now().Add(3 * time.Minute)
 	}

@@ -38,7 +38,7 @@ func TestLawsOfContent(t *testing.T) {
 	// A judge that sees no SMS finds no fault.
 	t.Logf("SMS by path: %v", sent)
 	const enoughScenes = 100
-	for _, path := range slices.Concat(contentKinds, contentRoutes, []string{"list", "abroad", "long", "values", "ascii", "switched", "rolled back"}) {
+	for _, path := range slices.Concat(contentKinds, contentRoutes, []string{"list", "abroad", "long", "values", "ascii", "gsm", "switched", "rolled back"}) {
 		if sent[path] == 0 && test.count() >= enoughScenes {
 			t.Errorf("no SMS took the path %q", path)
 		}
@@ -55,7 +55,7 @@ func TestBareValueIsNotResentInTheFallback(t *testing.T) {
 }
 
 var (
-	contentSitePattern = stepPattern{"policy", "alibaba tencent smsc intl", "- tlvs", "- - fallback", "- - - no-pickup", "- - - swapped", "- clouds"}
+	contentSitePattern = stepPattern{"policy", "alibaba tencent smsc intl", "- tlvs", "- - fallback", "- - - no-pickup", "- - - swapped", "- clouds", "- named-gsm"}
 	contentSendPattern = stepPattern{
 		"send",
 		"visit visit visit visit many code code pickup bill alarm transfer transfer",

@@ -232,7 +232,11 @@ func (s contentSite) accountEntry() string {
 	if s.has("fallback") {
 		fallback = fmt.Sprint("SMS_", fallbackDigit)
 	}
+	var alphabet string
+	if s.has("named-gsm") {
+		alphabet = ", default_alphabet: gsm"
+	}
 	return fmt.Sprintf(`  - {system_id: a, password_hash: "HASH", sign_name: %s, keep_unmatched: true, second_way: 20s,
-     default_msg_ids: {1: SMS_2}, vendor_tlvs: %t, fallback_template: %q}
-`, s.signature(), s.has("tlvs"), fallback)
+     default_msg_ids: {1: SMS_2}, vendor_tlvs: %t, fallback_template: %q%s}
+`, s.signature(), s.has("tlvs"), fallback, alphabet)
 }

@@ -517,9 +517,9 @@
 'accept the TLVs 0x1400 (TemplateCode), 0x1401 (variables as JSON) and 0x1402 (SignName), and add 0x1403 (the API''s code) to receipts':
   name: 自定义 TLV
   text: '接受 TLV 0x1400（TemplateCode）、0x1401（JSON 格式的变量）和 0x1402（SignName），并在回执中加上 0x1403（API 的返回码）。'
-'alphabet of data_coding 0: gsm, ascii, latin1, utf8, gbk; empty = gsm, or ascii for a text that makes no words in gsm':
+'alphabet of data_coding 0: gsm, ascii, latin1, utf8, gbk; without this key, a text is read as gsm, or as ascii if it makes no words in gsm; an explicit gsm ends that guess only for numbers outside the mainland':
   name: data_coding 0 的字符集（默认编码）
-  text: '`gsm`、`ascii`、`latin1`、`utf8` 或 `gbk`。留空表示 `gsm`；但如果内容按 `gsm` 解码后不成词，则按 `ascii` 解码。'
+  text: '`gsm`、`ascii`、`latin1`、`utf8` 或 `gbk`。不写此项时按 `gsm` 解码，解码后不成词则按 `ascii` 解码。明确写出 `gsm` 后，发往境外的短信不再这样判断，发往内地的不变。'
 'country code for phone numbers that have none; default "86"':
   name: 默认国家码（国际区号）
   text: '手机号没有带国家码时使用。'

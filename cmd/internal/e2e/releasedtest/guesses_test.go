@@ -10,6 +10,7 @@ import (
 var guessAccounts = []account{
 	{name: "optouts", protocol: smpp34, keys: "templates: []", cases: afterOptOuts},
 	{name: "spelling", protocol: smpp34, keys: "templates: []", cases: bothSpellings},
+	{name: "namedgsm", protocol: smpp34, keys: "templates: [], default_alphabet: gsm", cases: namedGSM},
 }
 
 var (
@@ -23,6 +24,8 @@ var (
 	// The client means these in ASCII, and in GSM 7-bit.
 	asciiTexts = []string{"HK$120 paid", "Write to help@shop.example", "[DOWN] his_db", "Password: Xk2^Lq9p", "A|B|C", "Log in with @Abc12!"}
 	gsmTexts   = []string{"Herr Müller, Köln", "¡Hola! ¿Mañana en ESPAÑA?", "TÜV fällig nach § 29", "Hyvää päivää"}
+	// The spelling rule takes these texts in GSM 7-bit for ASCII.
+	misreadGSMTexts = []string{"Paiement reÇu, merci", "Tarif: 5 ¤"}
 )
 
 // afterOptOuts sends texts with an opt-out notice to phones that have opted out.
@@ -37,15 +40,22 @@ func afterOptOuts(g *traffic) {
 
 // bothSpellings sends texts with data_coding 0 to each side. Some libraries always set sm_default_msg_id.
 func bothSpellings(g *traffic) {
-	add := func(texts []string, alphabet smpp.Alphabet) {
-		for _, text := range texts {
-			home, away := g.add(text), g.add(text)
-			home.coding, away.coding = coding{0, alphabet}, coding{0, alphabet}
-			away.abroad = true
-			away.spell(hongKong)
-		}
-	}
-	add(asciiTexts, smpp.AlphabetASCII)
-	add(gsmTexts, smpp.AlphabetGSM7)
+	g.addToBothSides(asciiTexts, smpp.AlphabetASCII)
+	g.addToBothSides(gsmTexts, smpp.AlphabetGSM7)
 	g.add(orderText).fields.SMDefaultMsgID = 1
+}
+
+// namedGSM is for an account that sets default_alphabet: gsm, whatever its client sends.
+func namedGSM(g *traffic) {
+	g.addToBothSides(asciiTexts, smpp.AlphabetASCII)
+	g.addToBothSides(slices.Concat(gsmTexts, misreadGSMTexts), smpp.AlphabetGSM7)
+}
+
+func (g *traffic) addToBothSides(texts []string, alphabet smpp.Alphabet) {
+	for _, text := range texts {
+		home, away := g.add(text), g.add(text)
+		home.coding, away.coding = coding{0, alphabet}, coding{0, alphabet}
+		away.abroad = true
+		away.spell(hongKong)
+	}
 }
