@@ -2,6 +2,7 @@ package template
 
 import (
 	"encoding/json"
+	"regexp"
 	"strings"
 	"unicode/utf8"
 )
@@ -88,4 +89,11 @@ func Filled(wording, params string) string {
 		pairs = append(pairs, "${"+name+"}", value)
 	}
 	return strings.NewReplacer(pairs...).Replace(wording)
+}
+
+var anyVariable = regexp.MustCompile(variable)
+
+// FilledWith replaces each ${name} in a template's wording with the same value.
+func FilledWith(wording, value string) string {
+	return anyVariable.ReplaceAllLiteralString(wording, value)
 }

@@ -13,8 +13,14 @@ const (
 	shortValidityTime = 15 * time.Second
 )
 
+// These texts have their own templates in the class notice.
+const (
+	passwordText   = "您的初始密码为Qh482913，请在登录页面输入。"
+	shortLivedText = "您的交易码为Qh482913，3分钟内有效，请勿告知他人。"
+)
+
 func failing(g *traffic) {
-	for _, text := range []string{orderText, codeText, "您的取件码是4829，请及时领取"} {
+	for _, text := range []string{orderText, codeText, "您的取件码是4829，请及时领取", passwordText, shortLivedText, "授权码771212，请勿告知他人"} {
 		for _, validity := range []string{"", shortValidity, "000000020000000R"} {
 			for _, form := range []string{whole, udh8} {
 				c := g.add(text)

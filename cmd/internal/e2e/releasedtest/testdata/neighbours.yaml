@@ -5,6 +5,8 @@ templates:
   - {code: SMS_CODE, class: otp, text: "您的验证码是${code}，5分钟内有效，请勿泄露。"}
   - {code: SMS_ORDER, class: notice, text: "尊敬的${name}，您的订单${order}已发货，请注意查收。"}
   - {code: SMS_FETCH, class: notice, text: "您的快递已到${place}，请及时领取。"}
+  - {code: SMS_PASSWORD, class: notice, text: "您的初始密码为${pwd}，请在登录页面输入。"}
+  - {code: SMS_TRADE, class: notice, text: "您的交易码为${value}，3分钟内有效，请勿告知他人。"}
   - {code: SMS_COUPON, class: promotion, text: "您有一张${amount}元优惠券，快来使用吧！拒收请回复R"}
   - {code: SMS_ANY, class: notice, text: "${content}", vars: {content: {kind: free, max: 1000}}}
 
