@@ -44,6 +44,27 @@ func BenchmarkLargePolicy(b *testing.B) {
 	}
 }
 
+// BenchmarkAddAccount adds an account that may use all templates to the policy of a vendor's node.
+func BenchmarkAddAccount(b *testing.B) {
+	for _, accounts := range []int{20, 200, 2000} {
+		b.Run(fmt.Sprint(accounts), func(b *testing.B) {
+			n := startLargeNode(b)
+			n.applyDocument(n.vendorPolicy(accounts))
+			added := 0
+			took := processorTime(b, func() {
+				for b.Loop() {
+					added++
+					request := adminapi.NewAccount{Account: fmt.Sprint("new", added), Settings: adminapi.Settings{"sign_name": "物业0"}}
+					if w := n.post("/v1/accounts", request); w.Code != http.StatusOK {
+						b.Fatalf("status = %d, response = %.300s; want 200", w.Code, w.Body)
+					}
+				}
+			})
+			b.ReportMetric(took.Seconds()/float64(added), "cpu-s/op")
+		})
+	}
+}
+
 // BenchmarkLargeBinds binds transceivers, leaves them idle, and closes them all at once. The
 // connections are in memory, so they need no file descriptors.
 //
@@ -154,6 +175,23 @@ func (n largeNode) largePolicy(accounts int) []byte {
 		}
 	}
 	return doc
+}
+
+// vendorPolicy returns a policy in which each account has a signature, and its own copies of the same seven wordings.
+func (n largeNode) vendorPolicy(accounts int) []byte {
+	hash := regexp.MustCompile(`\$argon2id[^"]+`).Find(n.Store.Policy().Doc)
+	var signatures, templates, entries []byte
+	for i := range accounts {
+		signatures = fmt.Appendf(signatures, "  - 物业%d\n", i)
+		entries = fmt.Appendf(entries, "  - system_id: shop%d\n    password_hash: %q\n    signatures: [物业%[1]d]\n    templates:\n", i, hash)
+		for wording := range 7 {
+			code := fmt.Sprintf("SMS_%05d%d", i, wording)
+			templates = fmt.Appendf(templates, "  - {code: %s, class: notice, text: \"您的第%d类账单${amount}元已出账。\"}\n", code, wording)
+			entries = fmt.Appendf(entries, "      - %s\n", code)
+		}
+	}
+	return fmt.Appendf(nil, "sync: {every: 0s}\nroutes: [{name: main, endpoint: %q, plain: true}]\nsignatures:\n%stemplates:\n%saccounts:\n%s",
+		n.endpoint, signatures, templates, entries)
 }
 
 func (n largeNode) post(path string, request any) *httptest.ResponseRecorder {

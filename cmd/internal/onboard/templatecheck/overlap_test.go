@@ -1,6 +1,8 @@
 package templatecheck
 
 import (
+	"context"
+	"errors"
 	"fmt"
 	"testing"
 
@@ -75,8 +77,60 @@ func TestTakeover(t *testing.T) {
 		"successor in a pair":       {entry(5, plain) + entry(4, narrow), entry(5, plain) + entry(3, narrow), "{code: SMS_4, use: SMS_3}", ""},
 		"successor turns the pair":  {entry(5, plain) + entry(6, narrow), entry(5, plain) + entry(3, narrow), "{code: SMS_6, use: SMS_3}", "SMS_3"},
 	} {
-		if _, by := Takeover(parse(tt.old, ""), parse(tt.next, tt.former)); by != tt.want {
-			t.Errorf("%s: the texts go to %q, want %q", name, by, tt.want)
+		if _, by, err := Takeover(t.Context(), parse(tt.old, ""), parse(tt.next, tt.former)); by != tt.want || err != nil {
+			t.Errorf("%s: the texts go to %q, error %v; want %q", name, by, err, tt.want)
 		}
+	}
+}
+
+// copiesOfAWording returns a policy in which each account has its own copy of one wording.
+func copiesOfAWording(accounts int) *configs.Policy {
+	p := policytext.Parse([]byte(`{signatures: [青禾书店], templates: [{code: SMS_1, text: "${name}您好，欢迎入职。", class: notice}]}`))
+	entry := p.Templates[0]
+	p.Templates = nil
+	for n := range accounts {
+		entry.Code = fmt.Sprint("SMS_", 1000+n)
+		p.Templates = append(p.Templates, entry)
+		p.Accounts = append(p.Accounts, configs.Account{SystemID: fmt.Sprint("c", n), Templates: []string{entry.Code}})
+	}
+	return p
+}
+
+func TestTakeoverAmongCopies(t *testing.T) {
+	for name, tt := range map[string]struct {
+		account    string
+		templates  []string
+		code, want string
+	}{
+		"a new account with all copies": {"new", nil, "", ""},
+		"a higher code":                 {"c7", []string{"SMS_1007", "SMS_1008"}, "", ""},
+		"a lower code":                  {"c7", []string{"SMS_1007", "SMS_1006"}, "SMS_1007", "SMS_1006"},
+		"a lower code instead":          {"c7", []string{"SMS_1006"}, "", ""},
+		"all copies":                    {"c7", nil, "SMS_1007", "SMS_1000"},
+	} {
+		next := copiesOfAWording(200)
+		next.Accounts[7] = configs.Account{SystemID: tt.account, Templates: tt.templates}
+		if code, by, err := Takeover(t.Context(), copiesOfAWording(200), next); code != tt.code || by != tt.want || err != nil {
+			t.Errorf("%s: got %q, %q, %v; want %q, %q", name, code, by, err, tt.code, tt.want)
+		}
+	}
+}
+
+func TestTakeoverGrowsWithThePolicy(t *testing.T) {
+	allocations := func(accounts int) float64 {
+		old, next := copiesOfAWording(accounts), copiesOfAWording(accounts)
+		next.Accounts = append(next.Accounts, configs.Account{SystemID: "new"})
+		return testing.AllocsPerRun(1, func() { _, _, _ = Takeover(t.Context(), old, next) })
+	}
+	if small, large := allocations(20), allocations(200); large > 15*small {
+		t.Errorf("allocations = %v for 20 accounts and %v for 200, want at most 15 times as many", small, large)
+	}
+}
+
+func TestTakeoverEndsWithItsContext(t *testing.T) {
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	if _, _, err := Takeover(ctx, copiesOfAWording(2), copiesOfAWording(2)); !errors.Is(err, context.Canceled) {
+		t.Errorf("error = %v, want %v", err, context.Canceled)
 	}
 }

@@ -2,12 +2,16 @@ package policychange
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"strings"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"go.yaml.in/yaml/v3"
+	"golang.org/x/sync/semaphore"
 
 	"smppbridge/bridge/provider"
 	"smppbridge/cmd/internal/adminapi"
@@ -107,4 +111,17 @@ func TestAPromotionCannotGetTheClassOTP(t *testing.T) {
 	if entry.Class != configs.ClassPromotion {
 		t.Errorf("class = %s, want promotion, so that opt-outs apply", entry.Class)
 	}
+}
+
+func TestWaitForAnotherChangeEndsWithItsRequest(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		busy := &Service{checking: semaphore.NewWeighted(0), editing: semaphore.NewWeighted(0)}
+		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+		defer cancel()
+		_, editErr := busy.AddAccount(ctx, adminapi.NewAccount{Account: "shop"})
+		_, checkErr := busy.check(ctx, adminapi.PolicyRequest{}, adminapi.PolicyCommand{})
+		if !errors.Is(editErr, context.DeadlineExceeded) || !errors.Is(checkErr, context.DeadlineExceeded) {
+			t.Errorf("errors = %v and %v, want the end of the request", editErr, checkErr)
+		}
+	})
 }
