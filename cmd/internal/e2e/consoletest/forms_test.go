@@ -240,3 +240,29 @@ func TestOperatorSendsATestAndEndsAnOptOut(t *testing.T) {
 		}
 	})
 }
+
+func TestLongListOfCheckboxesIsSearched(t *testing.T) {
+	withANode(t, func(t *testing.T, b *browser, n *node) {
+		templates := "\ntemplates:\n"
+		for i := range 30 {
+			templates += fmt.Sprintf("  - {code: SMS_7%02d, class: notice, text: \"第%[1]d栋的物业费${amount}元已出账。\"}\n", i)
+		}
+		file := filepath.Join(t.TempDir(), "policy.yaml")
+		must(t, os.WriteFile(file, []byte(strings.Replace(n.ctl("policy", "show"), "\ntemplates:\n", templates, 1)), 0o600))
+		n.ctl("policy", "apply", file, "--yes")
+		n.ctl("account", "set", "test", "templates=SMS_700", "--yes")
+
+		b.open(n.console() + "/accounts/test/settings")
+		b.fill("#templates .option-search", "ｓｍｓ_7 第17栋\r") // Enter must not save the form.
+		shown := eval[string](b, `[...document.querySelectorAll('#templates label input')].filter(e => e.offsetParent).map(e => e.value).join()`)
+		if shown != "SMS_717" {
+			t.Errorf("shown templates = %q, want only SMS_717", shown)
+		}
+		b.checkForm()
+		b.tick("#templates [value=SMS_717]")
+		b.follow("main button.go", "")
+		if policy := n.ctl("policy", "show"); !strings.Contains(policy, "[SMS_700, SMS_717]") {
+			t.Errorf("the account lacks the hidden or the found template:\n%s", policy)
+		}
+	})
+}
