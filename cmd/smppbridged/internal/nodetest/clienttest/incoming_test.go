@@ -113,7 +113,7 @@ func TestOptOuts(t *testing.T) {
 		} {
 			var said adminapi.Reason
 			if st := s.RequestJSON(bad.method, bad.path, bad.body, &said); st != bad.want || strings.Contains(fmt.Sprint(said), Phone) {
-				t.Errorf("%s %s %s: response = %d %q, want status %d and no phone number", bad.method, bad.path, bad.body, st, said, bad.want)
+				t.Errorf("%s %s %s: response = %d %+v, want status %d and no phone number", bad.method, bad.path, bad.body, st, said, bad.want)
 			}
 		}
 	})
