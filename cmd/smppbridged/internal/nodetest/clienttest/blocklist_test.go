@@ -106,6 +106,15 @@ func TestUnmatchedTextToBlockedNumberIsNotKept(t *testing.T) {
 		changeBlocklist(s, "add", Phone)
 		status, _ := c.Submit(Phone, "您的新报告已出")
 		Want(t, "status", status, smpp.StatusInvDstAdr)
+
+		// The block comes first, as for a text with a template. Only a block hides the missing template.
+		s.MustRequest(http.MethodPost, "/v1/brakes", `{"kind":"prefix","name":"bank:+86`+Phone[:6]+`","mode":"refuse"}`, http.StatusOK, nil)
+		time.Sleep(5 * time.Second)
+		status, _ = c.Submit(Phone, "您的新报告已出")
+		Want(t, "status with a block and a paused prefix", status, smpp.StatusInvDstAdr)
+		changeBlocklist(s, "remove", Phone)
+		status, _ = c.Submit(Phone, "您的新报告已出")
+		Want(t, "status with a paused prefix", status, smpp.StatusInvDftMsgID)
 	})
 }
 
