@@ -27,6 +27,7 @@ type TextRefusal struct {
 	Reason   string `json:"reason"`                  // a template.Reason, no_text, too_long or withdrawn
 	Template string `json:"template_code,omitempty"` // the most similar template, or ""
 	Variable string `json:"variable,omitempty"`      // name of the template variable that has an invalid value
+	Empty    bool   `json:"empty,omitempty"`         // that value is empty
 	// Nearest is set only if Template names the account's fallback template. It names the most
 	// similar regular template.
 	Nearest string `json:"nearest,omitempty"`
@@ -81,7 +82,7 @@ func NearestTemplate(err error) string {
 func refusalOf(err error) (r TextRefusal, addNearest func(*TextRefusal)) {
 	switch miss, ok := errors.AsType[*template.NoMatch](err); {
 	case ok:
-		r = TextRefusal{Reason: miss.Reason.String(), Template: miss.Code, Variable: miss.Variable}
+		r = TextRefusal{Reason: miss.Reason.String(), Template: miss.Code, Variable: miss.Variable, Empty: miss.Empty}
 	case errors.Is(err, errNoText):
 		r.Reason = "no_text"
 	case errors.Is(err, errLongText):

@@ -390,3 +390,29 @@ func TestSignatureAsTextAfterAMiss(t *testing.T) {
 		}
 	}
 }
+
+func TestRefusalTellsAnEmptyValue(t *testing.T) {
+	set := mustNew(t, []Template{
+		{Code: "A", Text: "包裹已到${place}，取件码${pick}。"},
+		{Code: "B", Text: "会议室${floor}${room}已预订。", Vars: map[string]VarRule{"floor": {Kind: Digits, Min: 2, Max: 2}}},
+	})
+	long := strings.Repeat("甲", 80)
+	for text, want := range map[string]NoMatch{
+		"包裹已到，取件码A1。":             {Reason: VariableRefused, Code: "A", Variable: "place", Empty: true},
+		"包裹已到东门，取件码。":             {Reason: VariableRefused, Code: "A", Variable: "pick", Empty: true},
+		"包裹已到,取件码A1":              {Reason: VariableRefused, Code: "A", Variable: "place", Empty: true},
+		"包裹已到" + long + "，取件码A1。": {Reason: VariableRefused, Code: "A", Variable: "place"},
+		"会议室12" + long + "已预订。":   {Reason: VariableRefused, Code: "B", Variable: "floor"},
+	} {
+		_, err := set.Match(text, Options{Sign: "阿里云"})
+		if got, ok := errors.AsType[*NoMatch](err); !ok || *got != want {
+			t.Errorf("Match(%q) = %#v, want %#v", text, err, want)
+		}
+	}
+	for value, want := range map[string]bool{"": true, long: false} {
+		_, err := set.Params("A", map[string]string{"place": value, "pick": "A1"})
+		if got, ok := errors.AsType[*NoMatch](err); !ok || got.Empty != want {
+			t.Errorf("Params(%q) = %#v, want Empty = %t", value, err, want)
+		}
+	}
+}

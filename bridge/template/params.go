@@ -24,7 +24,7 @@ func (s *Set) Params(code string, values map[string]string) (string, error) {
 		case !ok:
 			return "", &NoMatch{Reason: MissingVariable, Code: t.Code, Variable: name}
 		case !rule.accepts(v) && !rule.badCharacter(v), rule.Kind.formatProblem(v) != nil:
-			return "", &NoMatch{Reason: VariableRefused, Code: t.Code, Variable: name}
+			return "", &NoMatch{Reason: VariableRefused, Code: t.Code, Variable: name, Empty: trim(values[name]) == ""}
 		case !rule.accepts(v) || s.hasForbidden(rule, v):
 			return "", &NoMatch{Reason: BadCharacter, Code: t.Code, Variable: name}
 		}

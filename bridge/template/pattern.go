@@ -173,6 +173,14 @@ func (p *pattern) value(text string, ends *splits, i int) string {
 	return text[p.start(ends, i):ends[i]]
 }
 
+// isDelimited reports whether fixed text separates variable i from its neighbours. Otherwise, a
+// refused text does not show which characters belong to it.
+func (p *pattern) isDelimited(i int) bool {
+	touchesPrevious := i > 0 && p.literals[i] == ""
+	touchesNext := i < len(p.rules)-1 && p.literals[i+1] == ""
+	return !touchesPrevious && !touchesNext
+}
+
 // start returns the offset of the value of variable i in a split.
 func (p *pattern) start(ends *splits, i int) int {
 	if i == 0 {

@@ -74,6 +74,8 @@ type NoMatch struct {
 	// Variable names the variable whose value was refused or is missing. The field is empty for
 	// UnknownVariable. An unknown name comes from the client and could contain private data.
 	Variable string
+	// Empty is true if the refused value is empty or blank.
+	Empty bool
 	// Signature is the Set's name that the account may not use. It is set only for SignatureNotAllowed.
 	Signature string
 }

@@ -18,6 +18,10 @@ type Audit struct {
 	Warning string `json:"warning,omitempty"` // says why entries may be missing
 }
 
+// NeedsAllAccounts replaces the role in the target "needs=ROLE" if only the caller's limit to some
+// accounts has refused a request.
+const NeedsAllAccounts = "all_accounts"
+
 // An AuditEntry records a change, a login, or an access to private data.
 type AuditEntry struct {
 	Seq uint64    `json:"seq,omitempty"`

@@ -16,6 +16,9 @@ type Blocklist struct {
 type BlockedNumber struct {
 	Phone string    `json:"phone"` // masked by default, complete with ?full=true; an international number begins with "+"
 	Since time.Time `json:"since"`
+	// Cursor is present with ?cursors=true. It identifies the entry without revealing its number, in ?after or
+	// in a BlocklistRequest. It is valid only on this node, until a restart.
+	Cursor string `json:"cursor,omitempty"`
 }
 
 // A BlocklistRequest is the body of POST /v1/blocklist. It has either Add or Remove. A number outside
@@ -26,6 +29,8 @@ type BlocklistRequest struct {
 	// SamePhone is the message_id of a message to the phone. Add or Remove then has only the masked
 	// number, as in Blocks.Phone. The node verifies it, so that the audit log names the right number.
 	SamePhone string `json:"same_phone,omitempty"`
+	// Cursor is like SamePhone, but names a BlockedNumber.
+	Cursor string `json:"cursor,omitempty"`
 }
 
 // BlocklistChanged is the response to POST /v1/blocklist.

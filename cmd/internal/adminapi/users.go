@@ -63,7 +63,7 @@ type User struct {
 	Expires time.Time `json:"expires,omitzero"` // expiry time of the newest token
 	// Accounts limits the user to these accounts. It is absent for a user who sees all accounts.
 	Accounts []string `json:"accounts,omitempty"`
-	// PasswordVersion is an opaque value that changes with the password. It is absent for a token.
+	// PasswordVersion is an opaque value that changes with the password or the token.
 	PasswordVersion string `json:"password_version,omitempty"`
 	// Secret is a newly created password or token. Later responses do not include it.
 	Secret string `json:"secret,omitempty"`

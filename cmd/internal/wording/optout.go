@@ -8,17 +8,27 @@ import (
 	"smppbridge/configs"
 )
 
-// OptOutEffect returns sentences that name the classes that an opt-out stops and those that are
-// still sent, and the setting that stops these too.
-func (l *Language) OptOutEffect(e *adminapi.OptOutEffect) []string {
+// OptOutScope returns sentences that name the classes that an opt-out stops, and those that are still sent.
+func (l *Language) OptOutScope(e *adminapi.OptOutEffect) []string {
 	if e.Disabled {
-		return []string{l.Text("optout.disabled"), l.Text("optout.enable")}
+		return []string{l.Text("optout.disabled")}
 	}
 	sentences := []string{l.Text("optout.stopped", l.classList(e.Stopped))}
-	if len(e.StillSent) == 0 {
-		return sentences
+	if e.NoTemplate {
+		sentences = append(sentences, l.Text("optout.no_template"))
 	}
-	sentences = append(sentences, l.Text("optout.still_sent", l.classList(e.StillSent)))
+	if len(e.StillSent) > 0 {
+		sentences = append(sentences, l.Text("optout.still_sent", l.classList(e.StillSent)))
+	}
+	return sentences
+}
+
+// OptOutEffect is like OptOutScope, and adds the setting that stops the other classes too.
+func (l *Language) OptOutEffect(e *adminapi.OptOutEffect) []string {
+	sentences := l.OptOutScope(e)
+	if e.Disabled {
+		return append(sentences, l.Text("optout.enable"))
+	}
 	stoppable := len(e.StillSent)
 	if e.Shared && slices.Contains(e.StillSent, configs.ClassOTP) {
 		sentences = append(sentences, l.Text("optout.shared"))

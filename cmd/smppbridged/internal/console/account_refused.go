@@ -15,6 +15,7 @@ type refusedView struct {
 	Account, Title, Older string
 	NextStep              string // for a list of one reason
 	Before                time.Time
+	IsLater               bool // the page is not the first one
 }
 
 // refusedURL returns a link to the refused submits of an account, or with "" of all accounts. The
@@ -51,7 +52,7 @@ func refusedPage(r *request) (err error) {
 			return &statusError{Status: http.StatusNotFound, Text: unknown}
 		}
 	}
-	view := refusedView{Page: found, Account: q.Account, Title: r.t("traffic.refused"), Before: q.Before}
+	view := refusedView{Page: found, Account: q.Account, Title: r.t("traffic.refused"), Before: q.Before, IsLater: q.After != ""}
 	if q.Account != "" {
 		view.Title = r.t("refused.title", q.Account)
 	}

@@ -145,6 +145,9 @@ func describeParameter(l *wording.Language, name, value string) string {
 	case "same_phone":
 		return l.Text("audit.detail.same_phone", value)
 	case "needs":
+		if value == adminapi.NeedsAllAccounts {
+			return l.Text("audit.detail.needs_all_accounts")
+		}
 		return l.Text("audit.detail.needs", l.Word("role."+value, value))
 	}
 	pair := name + "=" + value

@@ -1,6 +1,7 @@
 package console
 
 import (
+	"cmp"
 	"maps"
 	"net/http"
 	"net/url"
@@ -19,6 +20,8 @@ const (
 	periodDates   = "dates"
 	maxPeriodDays = 366
 )
+
+var namedPeriods = []string{periodHour, "today", "yesterday", "week", periodMonth, "last_month"}
 
 // A period is the time that a page counts. The HTML template "period" shows its control.
 type period struct {
@@ -57,22 +60,12 @@ func (r *request) periodUntil(fallback string, now time.Time) (p period, err err
 		p.Name = fallback
 	}
 	p.addChoices(r)
-	today := journal.DayOf(now).Start().In(configs.ChinaTime)
-	month := today.AddDate(0, 0, 1-today.Day())
-	switch p.Before, p.Title = now, r.t("period."+p.Name); p.Name {
-	case periodHour:
-		p.Since = now.Truncate(time.Minute).Add(-(trafficMinutes - 1) * time.Minute)
-	case "today":
-		p.Since = today
-	case "yesterday":
-		p.Since, p.Before = today.AddDate(0, 0, -1), today
-	case "week":
-		p.Since = today.AddDate(0, 0, -6)
-	case periodMonth:
-		p.Since = month
-	case "last_month":
-		p.Since, p.Before = month.AddDate(0, -1, 0), month
-	case periodDates:
+	p.Title = r.t("period." + p.Name)
+	p.Since, p.Before = spanOf(p.Name, now)
+	p.Before = cmp.Or(p.Before, now)
+	switch {
+	case p.Name == periodDates:
+		today, _ := spanOf("today", now)
 		first, last := parseDate(query.Get("from"), time.Time{}), parseDate(query.Get("to"), today)
 		if last.After(today) {
 			last = today
@@ -85,11 +78,32 @@ func (r *request) periodUntil(fallback string, now time.Time) (p period, err err
 			p.Before = last.AddDate(0, 0, 1)
 		}
 		p.Title = r.t("period.range", first.Format(time.DateOnly), last.Format(time.DateOnly))
-	default:
+	case p.Since.IsZero():
 		return p, r.refuse(http.StatusBadRequest, "error.form")
 	}
 	p.From, p.To = wording.FormatTime(p.Since, time.DateOnly), lastDay(p.Before)
 	return p, nil
+}
+
+// spanOf returns the times of one of namedPeriods, or else zero. A period that includes the present has no end.
+func spanOf(name string, now time.Time) (since, before time.Time) {
+	today := journal.DayOf(now).Start().In(configs.ChinaTime)
+	month := today.AddDate(0, 0, 1-today.Day())
+	switch name {
+	case periodHour:
+		since = now.Truncate(time.Minute).Add(-(trafficMinutes - 1) * time.Minute)
+	case "today":
+		since = today
+	case "yesterday":
+		since, before = today.AddDate(0, 0, -1), today
+	case "week":
+		since = today.AddDate(0, 0, -6)
+	case periodMonth:
+		since = month
+	case "last_month":
+		since, before = month.AddDate(0, -1, 0), month
+	}
+	return since, before
 }
 
 func (p *period) addChoices(r *request) {
@@ -100,7 +114,7 @@ func (p *period) addChoices(r *request) {
 			p.Others.Set(name, query.Get(name))
 		}
 	}
-	for _, name := range []string{periodHour, "today", "yesterday", "week", periodMonth, "last_month"} {
+	for _, name := range namedPeriods {
 		p.Choices = append(p.Choices, choice{r.t("period." + name), linkWith(p.Others, "period", name), name == p.Name})
 	}
 }

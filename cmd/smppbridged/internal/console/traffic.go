@@ -93,14 +93,16 @@ func (r *request) lastHour(f journal.Filter) journal.Filter {
 
 // sharedCounts counts messages. Viewers share the result for up to maxAge.
 func (r *request) sharedCounts(maxAge time.Duration, f journal.Filter, by ...string) (journal.Counts, error) {
-	began := time.Now()
-	defer func() {
-		if time.Since(began) > slowCount {
-			r.console.cache.slowAt.Store(r.now.UnixNano())
-		}
-	}()
+	defer r.noteSlowCount(time.Now())
 	maxAge = r.countsAge(maxAge)
 	return adminapi.CountMessages.Call(r.Context(), shared{r, maxAge}, journal.CountQuery{Filter: f, By: by}, nil)
+}
+
+// noteSlowCount marks the node as busy if a count that began at the given time was slow.
+func (r *request) noteSlowCount(began time.Time) {
+	if time.Since(began) > slowCount {
+		r.console.cache.slowAt.Store(r.now.UnixNano())
+	}
 }
 
 // countsAge returns how long viewers share a count. While counts are quick, those of the last

@@ -26,8 +26,8 @@ type Auditor interface {
 	Login(ctx context.Context, name, address string) error
 	// LoginFailed records a refused login. The name is empty if there is no such user.
 	LoginFailed(name, address string)
-	// Refused records a request that the caller's role does not allow. The body may be nil.
-	Refused(r *http.Request, op *adminapi.Spec, body any)
+	// RefusedUnread records a request that the caller's rights do not allow, and what the caller needs.
+	RefusedUnread(r *http.Request, op *adminapi.Spec, needs string)
 }
 
 // A Guard authenticates and authorizes the requests to one node's admin listener.

@@ -42,11 +42,16 @@ func (g *Guard) LogIn(r Request, req adminapi.LoginRequest) (out adminapi.Login,
 	})
 }
 
-// AuditRefusal records that c's role is too low for op.
+// AuditRefusal records that c's role is too low for op, or else that op is closed to limited users.
 func (g *Guard) AuditRefusal(r *http.Request, c Caller, op *adminapi.Spec) {
-	if g.Audit != nil {
-		g.Audit.Refused(r.WithContext(WithCaller(r.Context(), c)), op, nil)
+	if g.Audit == nil {
+		return
 	}
+	needs := op.Role.String()
+	if c.Role >= op.Role {
+		needs = adminapi.NeedsAllAccounts
+	}
+	g.Audit.RefusedUnread(r.WithContext(WithCaller(r.Context(), c)), op, needs)
 }
 
 func (g *Guard) auditFailure(r *http.Request, name string) {

@@ -102,8 +102,9 @@ func (g *Guard) putUser(r Request, name string, req adminapi.UserChange, isNew b
 			return errNoUser
 		case req.WasRole != "" && req.WasRole != t.Users[name].Role.String():
 			return wording.Refuse(http.StatusConflict, "role_changed")
-		case req.Base != "" && req.Base != t.Users[name].passwordVersion():
-			return wording.Refuse(http.StatusConflict, "password_changed")
+		}
+		if err := t.checkBase(name, req.Base); err != nil {
+			return err
 		}
 		if err := g.checkAccounts(change.accounts, t.Users[name].Accounts); err != nil {
 			return err
@@ -149,7 +150,13 @@ func newUpdate(req adminapi.UserChange) (u update, err error) {
 
 // RemoveUser serves [adminapi.RemoveUser].
 func (g *Guard) RemoveUser(r Request, _ adminapi.Empty) (adminapi.Users, error) {
-	return listOf(g.changeAsAdmin(r.Request, func(t *table) error { return t.remove(r.PathValue("name")) }))
+	name := r.PathValue("name")
+	return listOf(g.changeAsAdmin(r.Request, func(t *table) error {
+		if err := t.checkBase(name, r.Query("base")); err != nil {
+			return err
+		}
+		return t.remove(name)
+	}))
 }
 
 // RemoveAllUsers serves [adminapi.RemoveAllUsers].

@@ -10,13 +10,13 @@ import (
 
 // Refused searches the log of refused submits. Unlike log.Find, it supports q.SamePhone. That
 // field holds the message_id of an accepted message, and selects the refusals for that
-// message's phone number.
+// message's phone number. The caller must pass the records to log.Mask.
 func (m Messages) Refused(ctx context.Context, log *refusallog.Log, q refusallog.Query) (refusallog.Page, error) {
 	q, err := m.withPhone(ctx, q)
 	if err != nil {
 		return refusallog.Page{}, err
 	}
-	return log.Find(ctx, q)
+	return log.FindUnmasked(ctx, q)
 }
 
 // withPhone replaces q.SamePhone with the phone number of that message.

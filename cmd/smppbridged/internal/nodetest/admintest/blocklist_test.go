@@ -87,7 +87,7 @@ func TestConsoleBlocksANumber(t *testing.T) {
 		status, _ := client.Submit(Phone, "hello again")
 		Want(t, "status", status, smpp.StatusInvDstAdr)
 		s.Eventually("the refusal names its cause", func() bool {
-			return strings.Contains(viewer.Browse(200, page).HTML, "An operator has blocked the phone number")
+			return strings.Contains(viewer.Browse(200, page).HTML, "An operator had blocked the phone number")
 		})
 
 		viewer.Browse(200, page).Shows("has been blocked since", `!action="/blocklist"`, "!has not opted out")

@@ -59,7 +59,7 @@ func TestConsoleManagesAUser(t *testing.T) {
 		third := boss.Browse(200, "/users").Submit(200, "Reset the password").Submatch(shownPassword)
 		user = logInToConsole(guest, name, third)
 
-		list.Submit(200, "Remove the user").Shows("The user is removed")
+		boss.Browse(200, "/users").Submit(200, "Remove the user").Shows("The user is removed")
 		user.Browse(303, "/")
 		list.With("Accept-Language", "zh").Browse(404, "/users/remove", "name", name).Shows("!no such user", "!"+name)
 
