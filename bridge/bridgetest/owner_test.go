@@ -28,7 +28,7 @@ func TestReceiptsGoOverAllNodes(t *testing.T) {
 }
 
 // untilWholeWindow is the time after which a new bind that has not responded gets its whole deliver_window.
-const untilWholeWindow = 1300 * time.Millisecond
+const untilWholeWindow = 1500 * time.Millisecond
 
 // answersAfter returns a callback for a test ESME. The ESME then acknowledges each receipt
 // after the given delay.

@@ -1,6 +1,10 @@
 package delivery
 
-import "time"
+import (
+	"time"
+
+	"smppbridge/smpp"
+)
 
 const (
 	minWindow = 4
@@ -10,8 +14,9 @@ const (
 	// same connection waits as long, and client libraries give up after two seconds.
 	maxQueueDelay = time.Second
 	// The window is lifted after this much silence, before and after a bind's first response. The
+	// first value includes the time for which the session holds back the first deliver_sm. The
 	// second value outlasts a client's usual pauses, but not the default response timeout.
-	firstSilence = time.Second
+	firstSilence = smpp.BindPause + time.Second
 	laterSilence = 5 * time.Second
 	// slowResponse is just below minWindow times maxQueueDelay. Slower responses leave no room for a
 	// fifth place, so the window gets that place if they show no sign of a queue.

@@ -51,7 +51,7 @@ func TestSilenceLiftsTheWindow(t *testing.T) {
 	}
 	w.noteSent(1, start)
 	w.noteSent(2, start.Add(500*ms))
-	expectLiftedAt(time.Second)
+	expectLiftedAt(1250 * ms)
 	w.noteResponse(1, 2*time.Second, start.Add(2*time.Second))
 	expectLiftedAt(7 * time.Second)
 	w.noteSent(1, start.Add(time.Hour))
