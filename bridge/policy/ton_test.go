@@ -64,3 +64,31 @@ func TestNumberIsNotSentIfItsCountryIsInDoubt(t *testing.T) {
 		}
 	}
 }
+
+// Only a submit is refused for a number of two countries. A message that was accepted under another
+// policy or release keeps the country that it had, also if its template is chosen only now.
+func TestAcceptedNumberOfTwoCountriesStaysAbroad(t *testing.T) {
+	const doc = `
+signatures: [测试]
+templates:
+  - {code: SMS_1, class: notice, text: "hello ${name}"}
+  - {code: SMS_2, class: international, text: "hello ${name}"}
+routes: [{name: main, endpoint: "127.0.0.1:1"}]
+accounts: [{system_id: a, password_hash: "HASH", sign_name: 测试, country_code: "852", ton_1: national}]
+`
+	a := compile1(t, doc, "a")
+	for _, ton := range []uint8{0, TONInternational} {
+		m := &store.Message{Phone: "13105550123", Dest: store.Address{TON: ton, Addr: "13105550123"}}
+		if err := a.setDestination(new(store.Message), m.Dest, submittedSchedule{}); !IsAmbiguousNumber(err) {
+			t.Errorf("TON %d: error of a submit = %v, want the ambiguous number", ton, err)
+		}
+		for code, want := range map[string]bool{"SMS_1": false, "SMS_2": true} {
+			template := a.templateByCode[code]
+			isChosen := a.storedDestination(m).allows(template)
+			isSent := a.checkNumber(template, m) == nil
+			if isChosen != want || isSent != want {
+				t.Errorf("TON %d, %s: may be chosen = %v, may be sent = %v; want %v", ton, code, isChosen, isSent, want)
+			}
+		}
+	}
+}

@@ -45,6 +45,7 @@ func TestSendAnswer(t *testing.T) {
 	}{
 		{smpp.StatusThrottled, "the account has used up its budget", zh.Text("refusal.budget")},
 		{smpp.StatusBindFail, "account needs TLS", zh.Detail("account needs TLS")},
+		{smpp.StatusInvDstAdr, "phone: the number may be in mainland China or North America; write it with 86 or +1", "phone: 该号码可能属于中国内地或北美；请加上 86 或 +1"},
 		{smpp.StatusInvPaswd, "x", "账号或密码错误。技术详情：x"},
 		{smpp.StatusUnknownErr, "x", "结果未知，短信可能已被受理。技术详情：x"},
 		{9999, "100%", "节点未能完成请求。技术详情：100%"},
