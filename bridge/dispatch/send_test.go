@@ -68,17 +68,17 @@ func TestGatewayLimitOpensOnlyACircuitThatHelps(t *testing.T) {
 	gatewayLimit := provider.Answer{Kind: store.OutcomeRetry, Throttled: true, Outage: true, Code: "proxy_limit", Whole: true}
 	for _, tt := range []struct {
 		name, account string
-		othersPass    bool
+		sinceAnswer   time.Duration
 		wantOpen      bool
 	}{
-		{"other calls pass", "main", true, false},
-		{"no call passes", "main", false, true},
-		{"a backup route can take them", "any", true, true},
+		{"other calls pass", "main", 0, false},
+		{"slow calls pass", "main", 3 * time.Second, false},
+		{"no call passes", "main", time.Minute, true},
+		{"a backup route can take them", "any", 0, true},
 	} {
 		inRefusingRig(t, tt.name, refusalPolicy, func(_ *testing.T, r *refusingRig) {
-			if tt.othersPass {
-				r.wantSent(atOnce, r.accept(tt.account, "知hello", 1)...)
-			}
+			r.wantSent(atOnce, r.accept(tt.account, "知hello", 1)...)
+			pass(tt.sinceAnswer)
 			r.fail(gatewayLimit, allCalls)
 			r.accept(tt.account, "知hello", 2*circuitFailures)
 			pass(atOnce)
