@@ -101,6 +101,24 @@ accounts: [{system_id: any, password_hash: "HASH", sign_name: 测试}]
 	}
 }
 
+func TestUncertainAnnouncesNoResendAfterTheExpiry(t *testing.T) {
+	for ttl, want := range map[string]string{"120": "report", "3600": "resend"} {
+		inRig(t, func(t *testing.T, r *rig) {
+			r.onCall(func(provider.Call) provider.Answer { return provider.Answer{Kind: store.OutcomeUncertain, Whole: true} })
+			r.post("phone=13900000001&content=alarm&ttl="+ttl, 200, 0)
+			pass(time.Second)
+			r.onCall(nil)
+			list, _, err := r.Uncertain(t.Context(), 0, 1)
+			if err != nil || len(list) != 1 {
+				t.Fatalf("uncertain messages = %v (%v), want one", list, err)
+			}
+			wantValue(t, "the announcement with ttl "+ttl, list[0].Then, want)
+			pass(10 * time.Minute)
+			wantValue(t, "it is sent again with ttl "+ttl, len(r.api.called()) > 1, want == "resend")
+		})
+	}
+}
+
 // inCancel runs f on a bridge whose sending is paused. Account "any" has 607 queued messages,
 // and account "main" has 3.
 func inCancel(t *testing.T, f func(t *testing.T, r *rig, e *esme)) {

@@ -29,9 +29,9 @@ func NewUncertain() *cobra.Command {
 The node queries the API about each message before it decides whether to send the message again.
 
   NEXT_QUERY    time of the next query
-  IF_NOT_FOUND  action if the queries do not find the message, which depends on its class and route:
+  IF_NOT_FOUND  action if the queries do not find the message, which depends on its class, route and validity:
                 resend: the message is sent again
-                report: the ESME gets a receipt with the state UNKNOWN
+                report: the ESME gets a receipt with the state UNKNOWN or EXPIRED
   BATCH_SIZE    number of messages in the same API call
 
 In a pipe, these columns are named ASKED, THEN and CALL.`,
