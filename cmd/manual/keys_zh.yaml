@@ -20,7 +20,7 @@
   text: '供客户端（ESME）绑定的监听端口。'
 'address for SMPP without TLS; may be empty if tls.listen is set; default 0.0.0.0:2775':
   name: SMPP 监听端口和地址
-  text: '不加密的 SMPP 监听地址和端口号。设置了 `tls.listen` 时可以留空。'
+  text: '不加密的 SMPP 监听地址和端口号，修改端口后要重启节点。设置了 `tls.listen` 时可以留空。'
 'a second listener, with TLS':
   name: SMPP 加密
   text: '另开一个使用 TLS 的监听端口。'
@@ -407,8 +407,8 @@
   name: CMPP 版本
   text: '2 或 3。只有客户端登录时声明的版本不对，才需要设置。0 表示以客户端声明的版本为准。'
 'maximum number of bound sessions in the whole cluster; default 10':
-  name: 会话数上限（账号的连接数）
-  text: '该账号在整个集群中最多可以有多少个已绑定的会话。'
+  name: 会话数上限（一个账号的最多连接数）
+  text: '该账号在整个集群中最多可以有几个连接（已绑定的会话）。'
 'rate limit in messages per second (TPS); 0 = unlimited':
   name: 账号的发送速率（限速、流速）
   text: '流控的每秒条数（TPS）：账号每秒最多提交多少条短信。0 表示不限。'
@@ -443,7 +443,7 @@
   name: 接入方式（绑定类型）
   text: '允许的绑定类型：`transmitter`、`receiver`、`transceiver`、`http`（HTTP 接口）。留空表示全部允许。'
 'addresses and networks (CIDR) that the account may bind from; empty = any (Example: [10.20.0.0/16, "2001:db8:20::7"].)':
-  name: 允许的来源地址（IP 白名单）
+  name: 限制来源 IP（IP 白名单）
   text: '账号可以从哪些地址或网段（CIDR）绑定，如 `[10.20.0.0/16, "2001:db8:20::7"]`。留空表示不限。'
 'TLS for binds: "any" (default) = optional; "required"; "certificate" = required, with a trusted client certificate':
   name: 强制加密
@@ -578,7 +578,7 @@
   text: '`each` 表示每个请求了回执的分段各有一条；`last` 表示只有一条，使用最后一个分段的 message_id。'
 'time zone of the dates in the text: an offset ("+05:30"), a name (UTC, Europe/Berlin) or Local (the node''s zone); empty = UTC+8':
   name: 回执的时区
-  text: '回执文本中的时间使用哪个时区：可以写偏移量（`"+05:30"`）、名称（`UTC`、`Europe/Berlin`）或 `Local`（节点的时区）。留空表示北京时间（UTC+8）。'
+  text: '回执文本中的时间使用哪个时区：可以写偏移量（`"+05:30"`）、名称（`UTC`、`Europe/Berlin`）或 `Local`（节点的时区）。留空表示北京时间（UTC+8），所以在按 UTC 解析的客户端上，回执时间会差 8 小时。'
 'spread receipts over all binds and nodes, instead of preferring the bind that submitted the message':
   name: 回执发往任意连接
   text: '把回执分散到所有绑定和节点，而不是优先发给提交这条短信的绑定。'
@@ -777,7 +777,7 @@
     旧短信的回执是 DELETED，err 为 093。如果同一个人的两个验证码可以同时有效，请不要开启。
 'sending hours, such as "08:00-20:00" (UTC+8); empty = always':
   name: 发送时段（夜间免打扰）
-  text: '允许发送的时间段，按北京时间，如 `"08:00-20:00"`。留空表示全天。'
+  text: '允许发送的时间段，按北京时间，如 `"08:00-20:00"`。其余时间（如晚上）不发短信。留空表示全天。'
 'effect of waiting for the sending hours: "extend" (default) = the waiting time is added to the validity; "count" = the validity is not extended (Only the first wait extends the validity, and never in an urgent class. An account''s validity and the ESME''s validity_period are not extended. With "count", a promotional message that the API rejects at night is not retried.)':
   name: 等待期间是否顺延有效期
   text: |-
