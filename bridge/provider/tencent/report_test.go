@@ -11,6 +11,7 @@ import (
 
 	"smppbridge/bridge/provider/sim/tencentsim"
 	"smppbridge/store"
+	"smppbridge/store/errcode"
 )
 
 func TestCallbackAcknowledgesOnlyCommittedEntries(t *testing.T) {
@@ -88,5 +89,24 @@ func TestUnicomCodeCountsOnlyInTheMainland(t *testing.T) {
 	for phone, wantErr := range map[string]string{"+8613012345678": "102", "+13012345678": "119"} {
 		r := report{PhoneNumber: phone, ReportStatus: "FAIL", Description: "1"}
 		want(t, "receipt error code for "+phone, r.result(time.Now()).Err, wantErr)
+	}
+}
+
+func TestCarrierCodesDecideTheReceipt(t *testing.T) {
+	for _, tt := range []struct {
+		code   string
+		ending store.Ending
+		err    string
+	}{
+		{"MK:0001", store.EndUndeliverable, errcode.NoSuchNumber},
+		{"EXPIRED", store.EndExpired, errcode.Expired},
+		{"REJECTD", store.EndRejected, errcode.CarrierState},
+		{"MC:0001", store.EndUnknown, errcode.CarrierCode},
+		{"XY:1234", store.EndUndeliverable, errcode.CarrierCode},
+		{"", store.EndUndeliverable, errcode.Other},
+	} {
+		if ending, err := failedDelivery(tt.code); ending != tt.ending || err != tt.err {
+			t.Errorf("code %q: got %v with err %s, want %v with err %s", tt.code, ending, err, tt.ending, tt.err)
+		}
 	}
 }
