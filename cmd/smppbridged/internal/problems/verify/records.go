@@ -47,25 +47,32 @@ func (v *Verifier) MarkCuredRecords(ctx context.Context, records []refusallog.Re
 			if _, isKnown := isLifted[g]; !isKnown {
 				isLifted[g] = v.isLifted(ctx, a, r)
 			}
-			records[i].Cured = isLifted[g] || isAllowed(a, r)
+			records[i].Cured = isLifted[g] || isAllowed(a, r) || isShortened(a, r.Facts)
 		}
 	}
 }
 
-// isUnblocked reports whether the block or the opt-out behind a refusal has ended.
+// isShortened reports whether a refused variable has got the key shorten, which its cure has advised.
+// That ends no problem, because a record names only one of the values that are too long.
+func isShortened(a *policy.Account, f refusal.Facts) bool {
+	return f.IsUnfit() && f.Cure != "" && a.Shortens(f.Template, f.Variable)
+}
+
+// isUnblocked reports whether the phone of a refusal has neither a block nor an opt-out. A block's
+// refusal can hide that of an opt-out.
 func (v *Verifier) isUnblocked(r refusallog.Record) bool {
 	if _, isBlocked := v.Store.Record(policy.SpaceBlocklist, r.Phone); isBlocked {
 		return false
 	}
 	_, hasOptedOut := bridge.OptOutOf(v.Bridge, r.Account, r.Phone)
-	return r.Facts.Cause == refusal.CauseBlocked || !hasOptedOut
+	return !hasOptedOut
 }
 
 // isLifted reports whether the limit behind a refusal was raised, or its pause has ended.
 func (v *Verifier) isLifted(ctx context.Context, a *policy.Account, r refusallog.Record) bool {
 	if isLimit(r.Reason) {
 		g := refusalcount.Group{Account: r.Account, Reason: r.Reason, Last: r.At}
-		return v.hasRaisedLimit(a, g) && v.hasRoom(ctx, g)
+		return ctx.Err() == nil && v.hasRaisedLimit(a, g) && v.hasRoom(ctx, g)
 	}
 	kind, isPause := pauseKinds[r.Reason]
 	if !isPause {
