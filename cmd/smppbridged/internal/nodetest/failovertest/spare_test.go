@@ -55,7 +55,7 @@ var classesOfAnswers = map[string]map[ProviderError]fate{
 		{Code: "Amount.NotEnough"}:              allMove,
 		{Code: "QPS_LIMIT_CONTROL"}:             allMove,
 		{Code: "SYSTEM_ERROR"}:                  fewAreLost,
-		{Code: "UNHEARD"}:                       fewAreLost,
+		{Code: "UNHEARD"}:                       fifthMoves,
 		{Hangs: true}:                           fewAreLost,
 		{Code: "SMS_SECURITY_INTERCEPTED"}:      noneMoves,
 		{Code: "BUSINESS_LIMIT_CONTROL_MINUTE"}: noneMoves,

@@ -184,7 +184,8 @@ func TestBlocksOfAPhoneAreListedAndEnded(t *testing.T) {
 		root := RootOf(s)
 		root.Expect(200, fmt.Sprintf(`POST /v1/optouts {"account":"otp","add":[%q]}`, Phone))
 		blocks := func(line string) string {
-			body := regexp.MustCompile(`"effect":[^}]*`).ReplaceAllString(root.Try(line).Body, "") // otp is also a class.
+			body, _, _ := strings.Cut(root.Try(line).Body, `"opted_in"`)
+			body = regexp.MustCompile(`"effect":[^}]*`).ReplaceAllString(body, "") // otp is also a class.
 			return strings.Join(regexp.MustCompile(`test|otp|opt_out|dead_number|error`).FindAllString(body, -1), " ")
 		}
 		s.Eventually("both blocks are listed", func() bool {
