@@ -5,6 +5,7 @@
 //	caller.go  the sender of a request
 //	guard.go   checks transport, token and role
 //	limited.go users who are limited to some accounts
+//	metrics.go who may read the metrics
 //	pages.go   the same checks for the web console
 //	login.go   login, logout and the change of one's own password
 //	oidc.go    login through OpenID Connect; oidc_provider.go checks the ID token

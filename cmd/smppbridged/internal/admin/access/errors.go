@@ -19,4 +19,6 @@ var (
 	errNoUser   = wording.Refuse(http.StatusNotFound, "no_user")
 	errNoAdmin  = wording.Refuse(http.StatusConflict, "last_admin")
 	errFull     = wording.Refuse(http.StatusConflict, "many_users")
+
+	errMetricsToken = wording.Refuse(http.StatusUnauthorized, "metrics_token")
 )

@@ -41,11 +41,13 @@ type Guard struct {
 
 	proxies  apiaccess.Proxies
 	insecure bool
-	starting func() error
-	logins   *session.Logins
-	sites    http.CrossOriginProtection
-	state    atomic.Pointer[state] // nil until Attach is called
-	caughtUp atomic.Bool           // true once the store has caught up with the leader
+	// limitsGroups is true if the identity provider's users can be limited to accounts.
+	limitsGroups bool
+	starting     func() error
+	logins       *session.Logins
+	sites        http.CrossOriginProtection
+	state        atomic.Pointer[state] // nil until Attach is called
+	caughtUp     atomic.Bool           // true once the store has caught up with the leader
 }
 
 // NewGuard returns a Guard. Until [Guard.Attach] is called, the Guard refuses every request
@@ -53,6 +55,7 @@ type Guard struct {
 // startup progress.
 func NewGuard(cfg configs.HTTP, starting func() error, reg prometheus.Registerer) *Guard {
 	g := &Guard{proxies: cfg.Proxies(), insecure: cfg.Insecure, starting: starting, logins: session.NewLogins(time.Now)}
+	g.limitsGroups = cfg.OIDC.Issuer != "" && cfg.OIDC.Accounts != nil && len(*cfg.OIDC.Accounts) > 0
 	promauto.With(reg).NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "smppbridge_admin_token_expiry_timestamp_seconds",
 		Help: "Earliest expiry of a script's token in Unix time, or +Inf if there is no such token. Replaced tokens are ignored.",
@@ -88,7 +91,7 @@ func (g *Guard) hasNoUsers() bool {
 func (g *Guard) Wrap(mux *http.ServeMux, next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		_, pattern := mux.Handler(r)
-		op := adminapi.SpecOf(pattern)
+		op := g.specFor(r, pattern)
 		words := wording.Preferred(r.Header.Get(adminapi.LanguageHeader))
 		c, err := g.identify(r, op)
 		if err != nil {
@@ -140,6 +143,8 @@ func (g *Guard) identify(r *http.Request, op *adminapi.Spec) (Caller, error) {
 	case len(t.Users) == 0:
 		c.Role = adminapi.Admin
 		return c, nil
+	case secret == "" && op.ID == adminapi.GetMetrics.ID:
+		return c, errMetricsToken
 	case secret == "":
 		return c, errNoLogin
 	case g.Exposed(r):

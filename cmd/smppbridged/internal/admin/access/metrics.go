@@ -1,0 +1,42 @@
+package access
+
+import (
+	"net/http"
+	"slices"
+
+	apiaccess "smppbridge/bridge/httpapi/access"
+	"smppbridge/cmd/internal/adminapi"
+)
+
+// The metrics show each account's volume and cost. They need no login, unless that would show
+// them to users who are limited to other accounts.
+
+// specFor returns the rules by which a request to an endpoint is authorized.
+func (g *Guard) specFor(r *http.Request, pattern string) *adminapi.Spec {
+	op := adminapi.SpecOf(pattern)
+	if op != adminapi.GetMetrics || OnSocket(r) || apiaccess.IsFromThisHost(r) || !g.hasLimitedUsers() {
+		return op
+	}
+	guarded := *op
+	guarded.Role = adminapi.View
+	return &guarded
+}
+
+// hasLimitedUsers reads this node's table, so that a scrape never waits for the leader.
+func (g *Guard) hasLimitedUsers() bool {
+	s := g.state.Load()
+	if s == nil { // The node has no metrics of accounts yet.
+		return false
+	}
+	t, err := s.local()
+	if err != nil || g.limitsGroups {
+		return true
+	}
+	for _, u := range t.Users {
+		if u.Accounts != nil {
+			return true
+		}
+	}
+	now := s.now().Unix()
+	return slices.ContainsFunc(t.Tokens, func(k token) bool { return k.Accounts != nil && k.Expires > now })
+}
