@@ -90,6 +90,9 @@ func (h *handler) sendDialect(w http.ResponseWriter, r *http.Request, d *dialect
 		return Sent{}, h.refuseMalformed(client, &send, errWrongLogin, malformed{detail, content})
 	case q.Fault != nil:
 		return Sent{}, h.refuseMalformed(client, &send, &Error{Code: q.Fault.Code, Message: q.Fault.Message}, malformed{faultDetail(q.Fault), content})
+	case q.HidesAlerts: // After a refusal, Alertmanager would repeat the resolved alert for ever.
+		h.noteIgnored(c, "truncated_alerts", "a resolved alert may have displaced a new one; set send_resolved to false in Alertmanager")
+		return Sent{}, nil
 	case q.Nothing:
 		return Sent{}, nil
 	case q.Callback:

@@ -70,6 +70,7 @@ type Request struct {
 	Draft             policy.Draft
 	Callback          bool // the caller expects a call of its dlr-url
 	Nothing           bool // the request is valid, but asks for no SMS
+	HidesAlerts       bool // with Nothing: the caller has left out alerts, which may be firing
 	// Fault says why the request is refused, or is nil. The other fields are filled as far as
 	// possible, so that the refusal can be recorded for its account and numbers.
 	Fault *Fault

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"smppbridge/cmd/smppbridged/internal/node"
 	. "smppbridge/cmd/smppbridged/internal/nodetest"
 )
 
@@ -62,5 +63,19 @@ func TestDialects(t *testing.T) {
 			return nil
 		}), nil)
 		Want(t, "the node has written the password", strings.Contains(written, Password), false)
+	})
+}
+
+func TestDisplacedAlertIsAFinding(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		s := StartSystem(t, DevAccounts(t, "ops, dialects: [alerts]"), func(o *node.Options) {
+			o.Policy = append(o.Policy, "dialects: [{name: alerts, like: alertmanager}]\n"...)
+		})
+		for _, truncated := range []int{0, 1} {
+			body := fmt.Sprintf(`{"status":"resolved","truncatedAlerts":%d,"alerts":[{"status":"resolved"}]}`, truncated)
+			Want(t, "status", s.CallDialect("POST /alertmanager?account=ops&password=PW&phone=13800138000", body)[:3], "200")
+			_, text := s.Admin(http.MethodGet, "/v1/accounts/ops")
+			Want(t, "finding after "+body, strings.Contains(text, "send_resolved"), truncated > 0)
+		}
 	})
 }
