@@ -28,6 +28,8 @@ func TestLintFindsEachBrokenRule(t *testing.T) {
 		{ForNotice, "${a}，${b}。", "nothing but variables", true},
 		{ForNotice, "${a}于${b}到${c}", "little fixed text", false},
 		{ForNotice, notice + "example.com/${p}", "has a link", false},
+		{ForNotice, notice + "http://10.8.0.5:8080/oa", "has an IP address", false},
+		{ForNotice, notice + "主机172.16.8.21", "has an IP address", false},
 		{ForNotice, notice + "https://${host}/a", "host name", true},
 		{ForNotice, notice + "，电话138 0013 8000", "mobile number", true},
 		{ForNotice, notice + "，电话400-820-8820", "phone number", false},

@@ -108,7 +108,8 @@ func (e *Editor) Apply(edits []Edit) (*drafts.Draft, error) {
 	}
 	d := *e.draft
 	d.Text, d.ClientText, d.Variables = w.text+acceptedMarks.Replace(w.fixed), "", w.variables
-	d.Notes = slices.DeleteFunc(slices.Clone(d.Notes), func(note string) bool { return note == errShortened.Error() })
+	tellsOfCut := func(note string) bool { return note == errShortened.Error() || note == errLinkLeftOut.Error() }
+	d.Notes = slices.DeleteFunc(slices.Clone(d.Notes), tellsOfCut)
 	d.Former = append([]*drafts.Draft{e.draft}, d.Former...)
 	switch {
 	case d.Class == drafts.OTP && !d.Uses("code"):
@@ -117,6 +118,8 @@ func (e *Editor) Apply(edits []Edit) (*drafts.Draft, error) {
 		keepOnlyCode(&d)
 	case d.Class == drafts.Promotion && e.draft.ClientText != "":
 		moveOptOut(&d)
+	case d.Class == drafts.Notice:
+		leaveOutLinks(&d, longIDsOf(e.draft))
 	}
 	return &d, newError(e.draft, &d)
 }

@@ -322,3 +322,19 @@ func TestSimulatorCodesAreNotUsedAtAlibabaCloud(t *testing.T) {
 	r.must(r.run())
 	r.wantError(r.withFile(EndRehearsal), "nothing was changed")
 }
+
+func TestPlanAdvisesNoDeclarationOfAnIPAddress(t *testing.T) {
+	for link, want := range map[string]string{"http://10.8.0.5:8080/oa": "an IP address", "https://oa.example.com/oa": "declare its domain"} {
+		t.Run(want, func(t *testing.T) {
+			r := newRig(t, 1, aliyunsim.FilingConfig{})
+			r.edit(func(c *drafts.Content) {
+				c.Draft(1).Text = "${name}您好，您有一份申请等待处理，请登录" + link + "办理。"
+				c.Draft(1).Samples = nil
+			})
+			_ = r.run() // Only the plan matters.
+			if out := r.out.String(); strings.Count(out, "carriers may block") != 1 || !strings.Contains(out, want) {
+				t.Errorf("%s: the plan lacks %q, or has another warning:\n%s", link, want, out)
+			}
+		})
+	}
+}

@@ -42,9 +42,7 @@ func (f *Filer) plan(c *drafts.Content, account provider.Catalog) (steps []step)
 		f.say("%5d  %-13s  %-9s  %s", d.ID, cmp.Or(a.Code, f.words().Text("draft.new")), f.words().ClassName(d.Type()), d.Text)
 		if !d.International {
 			f.printContacts(d)
-		}
-		if !d.International && template.HasURL(d.Text) {
-			f.say("       warning: carriers may block an undeclared link; declare its domain in Alibaba Cloud's console")
+			f.warnOfLink(d)
 		}
 		_, open := check.ForAuditor(d)
 		for _, name := range open {
@@ -146,5 +144,15 @@ func (f *Filer) printContacts(d *drafts.Draft) {
 	}
 	for _, name := range check.Undeclared(d) {
 		f.say("       warning: carriers may block an undeclared phone number in ${%s}; list its numbers under the variable's key hotlines", name)
+	}
+}
+
+func (f *Filer) warnOfLink(d *drafts.Draft) {
+	switch {
+	case template.HasIPAddress(d.Text):
+		f.say("       warning: carriers may block an IP address, which cannot be declared; "+
+			`set "agreed: false" in draft %d, review it, and delete the address with "e"`, d.ID)
+	case template.HasURL(d.Text):
+		f.say("       warning: carriers may block an undeclared link; declare its domain in Alibaba Cloud's console")
 	}
 }
