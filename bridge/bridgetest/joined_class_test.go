@@ -61,3 +61,17 @@ func TestSMSCGetsTheValidityOfTheClass(t *testing.T) {
 		}
 	}, "second_way: 20s", "route: other")
 }
+
+// A concatenated message gets its class's validity only when it is joined.
+func TestUncertainAnnouncesNoResendAfterTheClassExpires(t *testing.T) {
+	for resendAfter, want := range map[string]string{"1m": "resend", "6m": "report"} {
+		forWholeAndJoinedCode(t, func(t *testing.T, r *rig) {
+			pass(time.Second)
+			list, _, err := r.Uncertain(t.Context(), 0, 10)
+			if err != nil || len(list) != 1 {
+				t.Fatalf("Uncertain() = %+v, %v; want one message", list, err)
+			}
+			wantValue(t, "the announcement with resend_after "+resendAfter, list[0].Then, want)
+		}, "validity: 5m", "validity: 5m, on_uncertain: resend, resend_after: "+resendAfter)
+	}
+}
