@@ -31,6 +31,7 @@ func TestLintFindsEachBrokenRule(t *testing.T) {
 		{ForNotice, notice + "http://10.8.0.5:8080/oa", "has an IP address", false},
 		{ForNotice, notice + "主机172.16.8.21", "has an IP address", false},
 		{ForNotice, notice + "https://${host}/a", "host name", true},
+		{ForNotice, notice + "https://${host}/a，或10.8.0.5", "host name", true},
 		{ForNotice, notice + "，电话138 0013 8000", "mobile number", true},
 		{ForNotice, notice + "，电话400-820-8820", "phone number", false},
 		{ForNotice, notice + "95588、010-12345678、4008208820", "3 phone numbers", true},
