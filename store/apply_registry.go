@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/binary"
 	"fmt"
+	"iter"
 	"strings"
 
 	bolt "go.etcd.io/bbolt"
@@ -193,4 +194,29 @@ func (s *Store) Records(space, after string, limit int) ([]Record, error) {
 		return nil, fmt.Errorf("records: %w", err)
 	}
 	return records, nil
+}
+
+// RecordsWithPrefix yields the records of a namespace whose keys have a prefix, and come after prefix+after,
+// in byte order. An error is the last item. No transaction is open while the caller runs.
+func (s *Store) RecordsWithPrefix(space, prefix, after string) iter.Seq2[Record, error] {
+	const maxPage = 4096 // records in one read transaction
+	return func(yield func(Record, error) bool) {
+		last := prefix + after
+		for page := 1; ; page = min(4*page, maxPage) { // Most prefixes have no record.
+			records, err := s.Records(space, last, page)
+			if err != nil {
+				yield(Record{}, err)
+				return
+			}
+			for _, r := range records {
+				if !strings.HasPrefix(r.Key, prefix) || !yield(r, nil) {
+					return
+				}
+				last = r.Key
+			}
+			if len(records) < page {
+				return
+			}
+		}
+	}
 }

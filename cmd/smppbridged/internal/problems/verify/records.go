@@ -65,7 +65,7 @@ func (v *Verifier) isUnblocked(r refusallog.Record) bool {
 		return false
 	}
 	_, hasOptedOut := bridge.OptOutOf(v.Bridge, r.Account, r.Phone)
-	return !hasOptedOut
+	return !hasOptedOut && !v.Bridge.MayStopSignature(r.Account, r.Phone)
 }
 
 // isLifted reports whether the limit behind a refusal was raised, or its pause has ended.
