@@ -199,6 +199,9 @@ func readValue(value, country string) cell {
 // hasTrailingGroup reports whether the value could be a complete phone number even without its
 // last group of digits.
 func hasTrailingGroup(value string) bool {
+	if !strings.Contains(value, " ") { // The pattern is slow.
+		return false
+	}
 	m := trailingGroup.FindStringSubmatch(value)
 	return m != nil && countDigits(m[1]+m[2]+m[3]) >= 11
 }

@@ -231,7 +231,7 @@ func (t table) findColumns() ([]int, error) {
 	}
 	// Try four ways to recognize a phone column, starting with the most reliable.
 	for _, test := range []func(int, cell) bool{
-		func(column int, c cell) bool { return isNamed(column) && (c.certain || len(c.numbers) > 0) },
+		func(column int, c cell) bool { return (c.certain || len(c.numbers) > 0) && isNamed(column) },
 		func(_ int, c cell) bool { return c.certain },
 		func(_ int, c cell) bool { return len(c.numbers) > 0 },
 		func(_ int, c cell) bool { return c.err != nil },
