@@ -244,7 +244,7 @@ func TestRefusedMessagesStayMissed(t *testing.T) {
 		r.bind("any", smpp.Transmitter).delivered("lost", phoneOf(1))
 		r.halt(policy.PauseAccount, "any", policy.PauseRefuse)
 		result := r.wantResend(operator.AgainOptions{}, "0 map[account_paused:3 resent:1] map[]", lost...)
-		wantValue(t, "missed messages", result.Missed(), 2)
+		wantValue(t, "missed messages", len(result.Missed), 2)
 	})
 }
 

@@ -260,6 +260,8 @@ func TestLongListOfCheckboxesIsSearched(t *testing.T) {
 		}
 		b.checkForm()
 		b.tick("#templates [value=SMS_717]")
+		b.fill("#templates .option-search", "第99栋")
+		b.see("#templates [role=status]", b.say("Nothing found", "没有找到"))
 		b.follow("main button.go", "")
 		if policy := n.ctl("policy", "show"); !strings.Contains(policy, "[SMS_700, SMS_717]") {
 			t.Errorf("the account lacks the hidden or the found template:\n%s", policy)

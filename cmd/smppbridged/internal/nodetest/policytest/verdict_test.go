@@ -137,7 +137,7 @@ func TestRejectedSignatureIsOneProblem(t *testing.T) {
 			s.user.Browse(200, page).Shows("【" + oldSign + "】 in messages of 2 templates")
 		}
 
-		// The waiting message's record keeps the old name, but it is the replacement that fails.
+		// The waiting message was accepted with the old name, but it is the replacement that fails.
 		s.user.Expect(200, `POST /v1/brakes {"kind":"account","name":"test"}`)
 		send("再见")
 		s.user.Expect(200, replacing(oldSign, newSign))

@@ -8,6 +8,7 @@ import (
 	"smppbridge/bridge"
 	"smppbridge/bridge/feature/deadnumbers"
 	"smppbridge/bridge/journal/refusallog"
+	"smppbridge/bridge/observe/accounts"
 	"smppbridge/bridge/observe/refusal"
 	"smppbridge/bridge/policy"
 	"smppbridge/cmd/internal/adminapi/refusalcount"
@@ -47,8 +48,19 @@ func (v *Verifier) MarkCuredRecords(ctx context.Context, records []refusallog.Re
 			if _, isKnown := isLifted[g]; !isKnown {
 				isLifted[g] = v.isLifted(ctx, a, r)
 			}
-			records[i].Cured = isLifted[g] || isAllowed(a, r) || isShortened(a, r.Facts)
+			records[i].Cured = isLifted[g] || isAllowed(a, r.Facts) || isShortened(a, r.Facts)
 		}
+	}
+}
+
+// MarkCuredProblems is like MarkCuredRecords, for an account's report. Concatenated messages have no records.
+func (v *Verifier) MarkCuredProblems(report *accounts.Account) {
+	x, err := v.Bridge.Explainer(report.SystemID, "")
+	if err != nil {
+		return
+	}
+	for i, p := range report.Problems {
+		report.Problems[i].Cured = isAllowed(x.Account(), p.Facts) || isShortened(x.Account(), p.Facts)
 	}
 }
 
