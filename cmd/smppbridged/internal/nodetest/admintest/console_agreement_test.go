@@ -139,7 +139,7 @@ func TestConcatenatedMessageCountsOnce(t *testing.T) {
 		}
 
 		time.Sleep(time.Minute) // The console caches the problems.
-		c.Browse(200, "/accounts/otp").Shows("75.0% of the messages have a forbidden signature, match no template", "No template: 3")
+		c.Browse(200, "/accounts/otp").Shows("75.0% of the messages had a forbidden signature, matched no template", "No template: 3")
 		c.Browse(200, migration).Shows("3 collected")
 	})
 }

@@ -151,6 +151,19 @@ func TestMessageMentionsTheResendThatOverviewOffers(t *testing.T) {
 	}
 }
 
+// The warning lasts a day, and nothing checks whether the signature is still in use.
+func TestWarningOfAnUnregisteredSignatureHasACondition(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		s := startParcelSite(t)
+		s.Fault(aliyunsim.Fault{Kind: aliyunsim.FaultReportFail, Code: "PORT_NOT_REGISTERED"})
+		s.submit(3)
+		Wait(t, t.Context(), 2*time.Minute)
+		s.user.Expect(200, replacing(oldSign, newSign))
+		outwaitCaches(t)
+		s.user.Browse(200, "/templates").Shows("If this is not fixed yet: Submit the registration")
+	})
+}
+
 func TestAddedSuccessorIsUndone(t *testing.T) {
 	InFakeTime(t, func(t *testing.T) {
 		s := startParcelSite(t)

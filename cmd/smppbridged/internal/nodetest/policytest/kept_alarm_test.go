@@ -257,7 +257,7 @@ func TestCodesAreStillRefusals(t *testing.T) {
 		time.Sleep(135 * time.Second) // A restart forgets refusals until their problem has fired.
 		want := []string{seriousPost + sentence, isSerious + sentence, isWarning + "kept messages still wait to be sent: 1"}
 		if !s.restarts {
-			want = append(want, isWarning+".* match no template")
+			want = append(want, isWarning+".* matched no template")
 		}
 		s.expect(want...)
 	}
