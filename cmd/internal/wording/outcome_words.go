@@ -23,9 +23,10 @@ func (l *Language) ErrText(code string) string {
 	return l.Word("err."+cmp.Or(code, errcode.None), code)
 }
 
-// ErrClause is like ErrText, but for use after a colon.
+// ErrClause is like ErrText, but for use after a colon. In the console, it speaks of the past.
 func (l *Language) ErrClause(code string) string {
-	return cmp.Or(clause(l.Word("err."+cmp.Or(code, errcode.None), "")), code)
+	meaning := l.Word("err."+cmp.Or(code, errcode.None), "")
+	return cmp.Or(clause(l.Word("failed_for."+code, meaning)), code)
 }
 
 // An ErrCount counts the messages that have ended with one err.
