@@ -67,7 +67,7 @@ func TestRejectedTemplateIsNotCalledUnmatched(t *testing.T) {
 	t.Parallel()
 	for reason, want := range map[string]string{
 		"isv.SMS_TEMPLATE_ILLEGAL": "provider rejected the template",
-		"031":                      "approved template matches",
+		"031":                      "approved template match",
 		"expired":                  "missing or rejected",
 	} {
 		l := ForConsole()[English]
