@@ -2,7 +2,7 @@ package configs
 
 // Notify names the chat group that hears of serious problems.
 type Notify struct {
-	// file of mode 0600 with the URL of a DingTalk, WeCom or Feishu group bot; a second line may hold the bot's
+	// private file with the URL of a DingTalk, WeCom or Feishu group bot; a second line may hold the bot's
 	// secret; relative to this file, or $CREDENTIALS_DIRECTORY/name under systemd; set it on all nodes; empty = no
 	// notifications
 	URLFile  string `yaml:"url_file"`

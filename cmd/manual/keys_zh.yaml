@@ -121,9 +121,9 @@
 'the bridge''s client ID at the provider':
   name: OIDC 客户端 ID
   text: '网关在身份提供方登记的客户端 ID。'
-'file of mode 0600 that holds the client secret':
+'private file that holds the client secret':
   name: OIDC 客户端密钥文件
-  text: '保存客户端密钥（client secret）的文件，权限必须是 0600。'
+  text: '保存客户端密钥（client secret）的私密文件。'
 'claim of the ID token that lists the groups; default groups':
   name: 用户组字段
   text: 'ID 令牌中列出用户组的字段（claim）。'
@@ -174,9 +174,9 @@
 'secret part of the URL path: 16 to 128 letters, digits, "-" and "_"; empty = read it from secret_file':
   name: 回调密钥
   text: 'URL 路径中保密的那一段，由 16 到 128 个字母、数字、`-` 和 `_` 组成。留空则从 `secret_file` 读取。'
-'file of mode 0600 that holds the secret; relative to this file, or $CREDENTIALS_DIRECTORY/name under systemd; default callback_secret':
+'private file that holds the secret; relative to this file, or $CREDENTIALS_DIRECTORY/name under systemd; default callback_secret':
   name: 回调密钥文件
-  text: '保存回调密钥的文件，权限必须是 0600。路径可以相对于本配置文件，在 systemd 下也可以写成 `$CREDENTIALS_DIRECTORY/name`。'
+  text: '保存回调密钥的私密文件。路径可以相对于本配置文件，在 systemd 下也可以写成 `$CREDENTIALS_DIRECTORY/name`。'
 'addresses and networks (CIDR) that are allowed to push reports; behind a proxy, list the proxy''s address; empty = any':
   name: 允许推送的来源地址
   text: '哪些地址或网段（CIDR）可以推送状态报告。前面有代理时，请填代理的地址。留空表示不限。'
@@ -362,10 +362,10 @@
 'Group chat notifications when a serious problem (built-in alert) fires or resolves.':
   name: 群通知
   text: '严重问题（内置告警）出现或解除时，向聊天群发送通知。'
-'file of mode 0600 with the URL of a DingTalk, WeCom or Feishu group bot; a second line may hold the bot''s secret; relative to this file, or $CREDENTIALS_DIRECTORY/name under systemd; set it on all nodes; empty = no notifications':
+'private file with the URL of a DingTalk, WeCom or Feishu group bot; a second line may hold the bot''s secret; relative to this file, or $CREDENTIALS_DIRECTORY/name under systemd; set it on all nodes; empty = no notifications':
   name: 群机器人的地址文件
   text: |-
-    文件中写钉钉、企业微信或飞书群机器人的 URL，第二行可以写机器人的加签密钥，文件权限必须是 0600。
+    私密文件，其中写钉钉、企业微信或飞书群机器人的 URL，第二行可以写机器人的加签密钥。
     路径可以相对于本配置文件，在 systemd 下也可以写成 `$CREDENTIALS_DIRECTORY/name`。所有节点都要设置。留空表示不发通知。
 'notification language: zh (default), en':
   name: 群通知的语言
@@ -407,7 +407,7 @@
   name: CMPP 版本
   text: '2 或 3。只有客户端登录时声明的版本不对，才需要设置。0 表示以客户端声明的版本为准。'
 'maximum number of bound sessions in the whole cluster; default 10':
-  name: 会话数上限（一个账号的最多连接数）
+  name: 会话数上限（单个账号的最大连接数）
   text: '该账号在整个集群中最多可以有几个连接（已绑定的会话）。'
 'rate limit in messages per second (TPS); 0 = unlimited':
   name: 账号的发送速率（限速、流速）
