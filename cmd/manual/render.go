@@ -50,17 +50,17 @@ var (
 	chineseLineBreak = regexp.MustCompile(`([\p{Han}，。；：、！？）”])\n([\p{Han}（“])`)
 	chineseStrong    = regexp.MustCompile(`\*\*(\p{Han}[^*<\n]*)\*\*`)
 	chineseEmphasis  = regexp.MustCompile(`\*(\p{Han}[^*<\n]*)\*`)
-	tag              = regexp.MustCompile(`</?(?:a|code|em|strong)\b[^>]*>|(<[^>]*>)`)
+	inlineTag        = regexp.MustCompile(`</?(?:a|code|em|strong)\b[^>]*>`)
+	anyTag           = regexp.MustCompile(`<[^>]*>`)
 )
 
-// plainText returns the words that a reader sees below the heading.
+// plainText returns the words that a reader sees below the heading. Each row of a table is one line.
 func (s section) plainText() string {
 	_, body, _ := strings.Cut(string(s.render("")), "\n")
-	text := tag.ReplaceAllStringFunc(body, func(t string) string {
-		if tag.FindStringSubmatch(t)[1] == "" {
-			return "" // an inline element
-		}
-		return " "
-	})
-	return strings.Join(strings.Fields(html.UnescapeString(text)), " ")
+	var lines []string
+	for row := range strings.SplitSeq(body, "<tr>") {
+		text := anyTag.ReplaceAllString(inlineTag.ReplaceAllString(row, ""), " ")
+		lines = append(lines, strings.Join(strings.Fields(html.UnescapeString(text)), " "))
+	}
+	return strings.TrimSpace(strings.Join(lines, "\n"))
 }
