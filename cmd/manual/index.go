@@ -15,7 +15,8 @@ const (
 	titleBonus   = 0.7  // and adds this to a score that is otherwise below 1.
 )
 
-// symptoms is a table of links in the users' words. Its rows have nothing in common, so each is an entry.
+// symptoms is a table of links in the users' words. Its rows have nothing in common, so each is an entry,
+// whose words count as a heading.
 const symptoms = "support.md#symptoms"
 
 // An entry is a section, prepared for the search.
@@ -57,14 +58,16 @@ func (x *searchIndex) add(name string, s section) {
 		e.target += "#" + s.anchor
 		e.title += " › " + s.title
 	}
-	e.headingStems = x.words.add(s.title)
-	texts := []string{s.plainText()}
-	if e.target == symptoms {
-		texts = strings.Split(texts[0], "\n")
+	if e.target != symptoms {
+		e.text = s.plainText()
+		e.headingStems = x.words.add(s.title)
+		e.textStems = x.words.add(e.text)
+		x.entries = append(x.entries, e)
+		return
 	}
-	for _, text := range texts {
-		e.text = text
-		e.textStems = x.words.add(text)
+	for row := range strings.SplitSeq(s.plainText(), "\n") {
+		e.text = row
+		e.headingStems = x.words.add(s.title + ": " + row)
 		x.entries = append(x.entries, e)
 	}
 }

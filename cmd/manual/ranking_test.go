@@ -63,7 +63,7 @@ func TestShortQueriesFindTheirSectionsFirst(t *testing.T) {
 	for query, want := range map[string][]string{
 		"can't connect":  {symptoms},
 		"create account": {"daily.md#add-an-account"},
-		"dlr":            {"smpp.md#receipts", "smpp-reference.md#receipt-fields"},
+		"dlr":            {symptoms},
 		"日志目录":           {"node.md#log"},
 		"down":           {"runbook.md#node-down"}, // a stop word
 	} {
