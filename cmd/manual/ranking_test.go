@@ -9,36 +9,6 @@ import (
 	"testing"
 )
 
-// A tally judges many searches together. Any edit of a page can move a hit by one place, so a few may miss.
-type tally struct {
-	searches int
-	misses   []string
-}
-
-// newTally fails the test at its end if more than one search, plus this percentage, has missed.
-func newTally(t *testing.T, percent int) *tally {
-	c := &tally{}
-	t.Cleanup(func() {
-		report := fmt.Sprintf("%d of %d searches missed:\n%s", len(c.misses), c.searches, strings.Join(c.misses, "\n"))
-		allowed := 1 + c.searches*percent/100
-		if len(c.misses) > allowed {
-			t.Errorf("want at most %d misses, but %s", allowed, report)
-		} else {
-			t.Log(report)
-		}
-	})
-	return c
-}
-
-// expect counts a search, which missed unless the places that it got include the wanted one.
-func (c *tally) expect(query string, got []string, wanted ...string) {
-	c.searches++
-	isWanted := func(place string) bool { return slices.Contains(wanted, place) }
-	if !slices.ContainsFunc(got, isWanted) {
-		c.misses = append(c.misses, fmt.Sprintf("search for %q: got %v, want %v", query, got, wanted))
-	}
-}
-
 // No section has all the words of a sentence. The file has model-written questions, and messages of the console.
 func TestMostSentencesFindTheirAnswers(t *testing.T) {
 	t.Parallel()
@@ -46,7 +16,8 @@ func TestMostSentencesFindTheirAnswers(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	c := newTally(t, 40)
+	const maxMisses = 12 // of 40; any edit of a page can move a hit by one place
+	var misses []string
 	for _, row := range strings.Split(strings.TrimSpace(string(file)), "\n")[1:] {
 		cells := strings.Split(row, "\t")
 		hits := search(cells[0], cells[1])
@@ -54,7 +25,14 @@ func TestMostSentencesFindTheirAnswers(t *testing.T) {
 		for _, h := range hits[:min(len(hits), 3)] {
 			got = append(got, path.Base(h.Page), path.Base(h.Page)+"#"+h.Anchor)
 		}
-		c.expect(cells[0], got, strings.Fields(cells[2])...)
+		wanted := strings.Fields(cells[2])
+		if !slices.ContainsFunc(got, func(place string) bool { return slices.Contains(wanted, place) }) {
+			misses = append(misses, fmt.Sprintf("search for %q: got %v, want %v", cells[0], got, wanted))
+		}
+	}
+	t.Log(strings.Join(misses, "\n"))
+	if len(misses) > maxMisses {
+		t.Errorf("%d searches missed, want at most %d", len(misses), maxMisses)
 	}
 }
 
@@ -63,6 +41,8 @@ func TestShortQueriesFindTheirSectionsFirst(t *testing.T) {
 	for query, want := range map[string][]string{
 		"can't connect":  {symptoms},
 		"create account": {"daily.md#add-an-account"},
+		"won't start":    {symptoms},
+		"为什么":            {"daily.md#why-is-an-account-throttled", "messages.md#why-a-message-waits"},
 		"dlr":            {symptoms},
 		"日志目录":           {"node.md#log"},
 		"down":           {"runbook.md#node-down"}, // a stop word
@@ -70,6 +50,28 @@ func TestShortQueriesFindTheirSectionsFirst(t *testing.T) {
 		hits := search(query, languagesOf(query)[0])
 		if len(hits) == 0 || !slices.Contains(want, hits[0].target) {
 			t.Errorf("search for %q: got %+v, want %v first", query, hits, want)
+		}
+	}
+}
+
+func TestLiteralQueryFindsItsOwnText(t *testing.T) {
+	t.Parallel()
+	for _, query := range []string{
+		"--force", "--yes", "--dry-run", "--from", "--to", "/api/sms/send", "${content}", "ref_reused", "send_fa",
+		"The phone reached its limit of messages per hour", "预算已用完", "号段已暂停",
+	} {
+		if hits := search(query, languagesOf(query)[0]); len(hits) == 0 || hits[0].Match != query {
+			t.Errorf("search for %q: got %+v, want that text marked in the first hit", query, hits[:min(len(hits), 1)])
+		}
+	}
+}
+
+// The Chinese headings of the settings have more words than the English ones, so they can match better.
+func TestSectionIsListedInTheReadersLanguage(t *testing.T) {
+	t.Parallel()
+	for _, h := range search("tlv", "en") {
+		if !strings.HasPrefix(h.Page, "en/") {
+			t.Errorf("search for tlv in en lists %s#%s, want the English page", h.Page, h.Anchor)
 		}
 	}
 }
