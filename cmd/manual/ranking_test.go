@@ -39,13 +39,16 @@ func TestMostSentencesFindTheirAnswers(t *testing.T) {
 func TestShortQueriesFindTheirSectionsFirst(t *testing.T) {
 	t.Parallel()
 	for query, want := range map[string][]string{
-		"can't connect":  {symptoms},
-		"create account": {"daily.md#add-an-account"},
-		"won't start":    {symptoms},
-		"为什么":            {"daily.md#why-is-an-account-throttled", "messages.md#why-a-message-waits"},
-		"dlr":            {symptoms},
-		"日志目录":           {"node.md#log"},
-		"down":           {"runbook.md#node-down"}, // a stop word
+		"can't connect":   {symptoms},
+		"create account":  {"daily.md#add-an-account"},
+		"won't connect":   {symptoms},
+		"doesn't connect": {symptoms},
+		"can't start":     {symptoms},
+		"won't start":     {symptoms},
+		"为什么":             {"daily.md#why-is-an-account-throttled", "messages.md#why-a-message-waits"},
+		"dlr":             {symptoms},
+		"日志目录":            {"node.md#log"},
+		"down":            {"runbook.md#node-down"}, // a stop word
 	} {
 		hits := search(query, languagesOf(query)[0])
 		if len(hits) == 0 || !slices.Contains(want, hits[0].target) {
