@@ -207,3 +207,20 @@ func TestProblemOfARemovedTemplateLeadsToAPage(t *testing.T) {
 		s.user.Browse(404, "/templates/SMS_99")
 	})
 }
+
+// The client names the replaced code. The operator adds it again with another text, and undoes that at once.
+func TestUndoSaysThatItDropsAFormerCode(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		s := startParcelSite(t)
+		s.user.Expect(200, switchParcel)
+		Want(t, "status after the replacement", s.call("SMS_11", "place", "pick"), smpp.StatusOK)
+		outwaitCaches(t)
+		s.user.Expect(200, `POST /v1/templates {"template":"SMS_11","client_text":"包裹已到${place}，取件码${pick}。"}`)
+
+		WantTexts(t, s.rollBackTo(3, 200), "a submit that names the code SMS_11 will be refused")
+		Want(t, "accepted after the undo", s.call("SMS_11", "place", "pick") == smpp.StatusOK, false)
+		s.rollBackTo(3, 200) // as the warning advises
+		Want(t, "status after the second rollback", s.call("SMS_11", "place", "pick"), smpp.StatusOK)
+		Want(t, "SMS of the successor", s.wantEachOnce()["SMS_14"], 2)
+	})
+}
