@@ -224,3 +224,24 @@ func TestUndoSaysThatItDropsAFormerCode(t *testing.T) {
 		Want(t, "SMS of the successor", s.wantEachOnce()["SMS_14"], 2)
 	})
 }
+
+// Both have err 031, but kept texts have their own review.
+func TestButtonOfARejectedTemplateLeavesOutLaterKeptTexts(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		s, user := startTemplateWork(t)
+		c := s.Bind("otp", smpp.Transmitter)
+		s.Fault(aliyunsim.Fault{Kind: aliyunsim.FaultBusiness, Code: "isv.SMS_TEMPLATE_ILLEGAL"})
+		c.MustSubmit(keptPhone(1), plainAlarm)
+		c.MustSubmit(keptPhone(2), plainAlarm)
+		Wait(t, t.Context(), 10*time.Minute)
+		s.Fault()
+		user.Expect(200, "POST /v1/templates/SMS_5/remove {}")
+		submitLong(c, keptPhone(3), "王伟您好，欢迎入职。")
+		outwaitCaches(t)
+		user.Expect(200, `POST /v1/templates {"template":"SMS_6","accounts":["otp"]}`)
+		outwaitCaches(t)
+		page := user.Browse(200, "/")
+		page.Shows("2 messages failed")
+		page.Submit(200, "Count").Shows("Send 2 messages")
+	})
+}
