@@ -148,7 +148,7 @@ func (r attemptRange) sentTo(tx *bolt.Tx, phone string, limit int) (sent []SentM
 		case err != nil:
 			return false, err
 		case st.Attempt == c.id && st.mayHaveArrived():
-			// The class and signature of a multipart message are known only to its attempt.
+			// Only the attempt knows a replacement signature, and the class and signature of a multipart message.
 			m.Class = cmp.Or(c.member.class, m.Class)
 			m.SignName = cmp.Or(c.member.signName, m.SignName)
 			sent = append(sent, SentMessage{Message: m, Route: c.attempt.route, Template: c.attempt.template, At: c.attempt.begun})
