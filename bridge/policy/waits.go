@@ -18,7 +18,7 @@ func (r *Route) Lacks(code, sign string) (template, signature provider.AuditStat
 		if signature == "" {
 			signature = r.missing.SignaturesOf[code][sign]
 		}
-		if r.ownSignature[code] {
+		if r.ownSignature[code] != "" {
 			signature = ""
 		}
 	}
