@@ -138,6 +138,7 @@ func TestRead(t *testing.T) {
 		{"/a?phone=1", "", `{"status":"resolved","alerts":[{"status":"alerting","labels":{"alertname":"z"}}]}`, "[1] z"},
 		{"/a?phone=1", "", `{"status":"Resolved","alerts":[{"labels":{"alertname":"z"}}]}`, "[1] |nothing"},
 		{"/a?phone=1", "", `{"status":"resolved","alerts":[]}`, "[1] |nothing"},
+		{"/a?phone=1", "", `{"status":1,"truncatedAlerts":"0","alerts":[{"status":"firing","labels":{"alertname":"z"}}]}`, "[1] z"},
 		{"/a?phone=1", "", `{"status":"firing","alerts":[]}`, "refused alerts 196"},
 		{"/a?phone=1", "", `{"alerts":[{"status":"firing"}]}`, "refused sms 99"},
 		{"/a?phone=1", "", `{}`, "refused body 192"},
