@@ -55,3 +55,12 @@ func TestCodeKeepsNoPartOfALink(t *testing.T) {
 		}
 	}
 }
+
+func TestCodeKeepsTheClauseAfterAHostName(t *testing.T) {
+	for _, link := range []string{"www.example.cn!", "https://m.example.cn;"} {
+		d := onlyDraft(t, "您的验证码是######，详情请见"+link+"5分钟内有效")
+		if want := "您的验证码是${code}，5分钟内有效"; d.Text != want {
+			t.Errorf("%s: draft = %q, want %q", link, d.Text, want)
+		}
+	}
+}
