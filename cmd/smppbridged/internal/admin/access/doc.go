@@ -5,8 +5,8 @@
 //	caller.go  the sender of a request
 //	guard.go   checks transport, token and role
 //	limited.go users who are limited to some accounts
-//	metrics.go who may read the metrics
 //	pages.go   the same checks for the web console
+//	metrics.go when the metrics need a token
 //	login.go   login, logout and the change of one's own password
 //	oidc.go    login through OpenID Connect; oidc_provider.go checks the ID token
 //	users.go   listing, adding, changing and removing users
