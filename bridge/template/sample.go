@@ -116,3 +116,8 @@ func (b *bucket) appendFitting(list []*pattern, text string) []*pattern {
 	}
 	return list
 }
+
+// Sample returns a text that a template of the Set matches, with the shortest values.
+func (s *Set) Sample(code string) string {
+	return s.templates[s.byCode[code]].pattern.sample(rune(fillers[0]), shortestValue)
+}

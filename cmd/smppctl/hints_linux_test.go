@@ -20,7 +20,8 @@ func TestCommandsNameTheNextStep(t *testing.T) {
 	send := "send --wait 0s --account shop --phone 13800130001 --addr " + n.addrs["SMPP"] + " --text "
 
 	wantParts(t, n.onTerminal("hash-password", "secret"), "$argon2id$")
-	wantParts(t, n.onTerminal("pause account shop"), "account shop is paused")
+	wantParts(t, n.onTerminal("pause account shop --by wang --reason drill"), "account shop is paused")
+	wantParts(t, n.onTerminal("pause account shop --by li"), "account shop is paused", "already paused, by wang", "Reason: drill")
 	n.run(send + "first")
 	n.eventually("find", "0000000001")
 	wantParts(t, outputAndError(send+"x --account shpo"), "smppctl accounts lists the accounts")

@@ -232,6 +232,9 @@ func TestFirstLogin(t *testing.T) {
 		n.run(open[1] + " --dry-run")
 		wantParts(t, fmt.Sprint(runCommand(t, "", "notify", "test", "--http", socket)), ": smppctl notify set --config "+config)
 
+		const metricsNote = "Prometheus now needs a token"
+		wantParts(t, n.runWithNotes("user add clerk --role view --account web"), metricsNote)
+		wantParts(t, fmt.Sprint(runCommand(t, "", "doctor", "--offline", "--timeout", "1m", config)), metricsNote)
 		token := n.run("user add dept --role view --account web --token")
 		n.check(os.WriteFile(dir+"/dept.token", []byte(token), 0o600))
 		findings, err := runCommand(t, "", "doctor", "--offline", "--timeout", "1m", "--token-file", dir+"/dept.token", config)

@@ -67,6 +67,8 @@ type User struct {
 	PasswordVersion string `json:"password_version,omitempty"`
 	// Secret is a newly created password or token. Later responses do not include it.
 	Secret string `json:"secret,omitempty"`
+	// IsFirstLimited is true in the response to the change after which /metrics needs a token.
+	IsFirstLimited bool `json:"first_limited,omitempty"`
 }
 
 // Users is the response to GET /v1/users. DELETE /v1/users/{name} and DELETE /v1/users?all=true

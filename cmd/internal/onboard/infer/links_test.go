@@ -35,6 +35,20 @@ func TestNoticeLeavesOutALinkThatNoVariableCanCarry(t *testing.T) {
 	}
 }
 
+func TestLeftOutWithLinkHasTheLostClause(t *testing.T) {
+	link := "https://m.example.cn/r/e" + strings.Repeat("#<a|B|c|D>", 30)
+	for form, want := range map[string]string{
+		"航班MU####已取消，免费改签请点击" + link + "，##小时内有效。":           "免费改签请点击https://m.example.cn/r/",
+		"航班MU####已取消，免费改签请点击https://m.example.cn/r，##小时内有效。": "",
+		"您的验证码是######，5分钟内有效，也可访问" + link + "完成登录。":          "",
+	} {
+		got := LeftOutWithLink(onlyDraft(t, form))
+		if !strings.HasPrefix(got, want) || (got == "") != (want == "") || strings.Contains(got, "小时") {
+			t.Errorf("%s: lost words = %q, want %q and the rest of the link", form, got, want)
+		}
+	}
+}
+
 func TestLongValueThatIsNoLinkIsNotLeftOut(t *testing.T) {
 	for _, form := range []string{
 		"您的业务已经办理完成，流水号" + strings.Repeat("#", 40) + "，请妥善保存。",

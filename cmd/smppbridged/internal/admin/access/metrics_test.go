@@ -17,8 +17,8 @@ func TestExternalLoginIsALimitedUserUntilItExpires(t *testing.T) {
 				users.addToken(token{Name: "oidc:li", External: adminapi.View, Accounts: []string{"lab"}, Expires: time.Now().Add(validity).Unix()})
 				return nil
 			})
-			if got := g.hasLimitedUsers(); err != nil || got != (validity > 0) {
-				t.Errorf("with a token that is valid for %v: hasLimitedUsers() = %t, %v", validity, got, err)
+			if got := g.HasLimitedUsers(); err != nil || got != (validity > 0) {
+				t.Errorf("with a token that is valid for %v: HasLimitedUsers() = %t, %v", validity, got, err)
 			}
 		}
 	})

@@ -92,7 +92,9 @@ func (g *Guard) putUser(r Request, name string, req adminapi.UserChange, isNew b
 	if err != nil {
 		return out, err
 	}
+	var hadLimitedUsers bool
 	t, err := g.changeAsAdmin(r.Request, func(t *table) error {
+		hadLimitedUsers = g.HasLimitedUsers()
 		switch _, exists := t.Users[name]; {
 		case exists && isNew:
 			return wording.Refuse(http.StatusConflict, "user_exists")
@@ -116,6 +118,7 @@ func (g *Guard) putUser(r Request, name string, req adminapi.UserChange, isNew b
 	}
 	doc := t.describe(name)
 	doc.Secret = change.secret
+	doc.IsFirstLimited = doc.Accounts != nil && !hadLimitedUsers
 	return doc, nil
 }
 

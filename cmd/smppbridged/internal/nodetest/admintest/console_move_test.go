@@ -1,6 +1,7 @@
 package admintest
 
 import (
+	"crypto/sha256"
 	"fmt"
 	"html"
 	"os"
@@ -169,4 +170,20 @@ func TestDownloadsOfMovingASystem(t *testing.T) {
 // draftKeyOf returns the key of the draft whose row begins with these words.
 func draftKeyOf(c UserClient, words string) string {
 	return regexp.MustCompile(`(?s)lang="zh">` + words + `.*?name="draft" value="(\w+)"`).FindStringSubmatch(c.Browse(200, TextsPath).HTML)[1]
+}
+
+func TestDraftWithoutItsLinkAsksFirst(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		s := StartSystem(t)
+		c := UserAt(t, s.HTTPAddr.String())
+		var texts strings.Builder
+		for i := range 60 {
+			fmt.Fprintf(&texts, "航班MU%d已取消，免费改签请点击https://m.example.cn/r/%x，%d小时内有效。\n", 3000+37*i, sha256.Sum256([]byte{byte(i)}), 10+i)
+		}
+		c.Upload(303, texts.String())
+		page := c.Browse(200, TextsPath)
+		page.Shows("Recipients would not get: 免费改签请点击")
+		page.ShowsBefore("Words left out", "show the form</summary>")
+		page.ShowsBefore("show the form</summary>", `class="copies`)
+	})
 }
