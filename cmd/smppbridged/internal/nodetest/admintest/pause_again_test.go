@@ -44,10 +44,22 @@ func TestOutdatedPauseFormShowsTheExistingPause(t *testing.T) {
 			pause(first, 303, "<u>wrong texts")
 			pause(first, 303, "<u>wrong texts") // a double click
 			pause(second, 409, "drill").Shows("already paused", "Paused by o at", "&lt;u&gt;wrong texts", `href="`+object.path+`"`, "!Submit again")
-			pause(second, 409, "test").Shows("Paused by second at", "Reason: drill") // Colleagues can share a login.
-			first.Browse(200, object.path).Shows("Paused by second at", "Reason: test; second: drill; o: &lt;u&gt;wrong texts")
+			pause(second, 409, "test").Shows("again by second at", "Reason: drill") // Colleagues can share a login.
+			first.Browse(200, object.path).Shows("Paused by o at", "again by second at", "Reason: test; second: drill; o: &lt;u&gt;wrong texts")
 		})
 	}
+}
+
+func TestLimitedUserSeesNoAuthorOfATemplatesPause(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		s := StartSystem(t)
+		_, operator := s.AddStaff()
+		root := RootOf(s)
+		limited := operator.As(root.Expect(200, `POST /v1/users {"name":"li","role":"operate","token":true,"accounts":["test"]}`).Field("secret"))
+		operator.As(root.Add("wang", "operate", true)).Expect(200, pauseLine("template", "SMS_100000003", "", "unpaid"))
+		operator.Expect(200, pauseLine("template", "SMS_100000003", "", "drill"))
+		WantTexts(t, limited.Expect(200, "GET /v1/brakes").Body, "SMS_100000003", "!wang", "!unpaid", "!drill")
+	})
 }
 
 func TestOnlyACommandChangesTheModeOfAPause(t *testing.T) {
@@ -103,7 +115,7 @@ func TestResumeFormEndsOnlyThePauseThatItShowed(t *testing.T) {
 				} else {
 					root.Expect(200, pauseLine(object.kind, object.name, "li", "wrong amounts"))
 				}
-				outdated.Submit(409, button).Shows("stays paused", "Paused by li", "wrong amounts")
+				outdated.Submit(409, button).Shows("stays paused", "by li at", "wrong amounts")
 				root.Browse(409, "/resume", "kind", object.kind, "name", object.name) // a form without a time
 				time.Sleep(time.Minute)
 				Want(t, "author", onlyPause(s).By, "li")
