@@ -75,3 +75,18 @@ func TestResendTakesLists(t *testing.T) {
 		wantParts(t, fmt.Sprint(*requests, err), tt.want)
 	}
 }
+
+func TestResendListsTheHeldBackMessagesOnce(t *testing.T) {
+	const answer = `{"count":1,"skipped":{"old_password":5},"held_back_count":5,"held_back":[
+		{"id":"000000002a.43","accepted_at":"2026-01-05T01:00:00Z","account":"shop","phone":"138****8000","template":"SMS_1"},
+		{"id":"0000000030.48","accepted_at":"2026-01-05T00:00:00Z","account":"shop","phone":"139****9000","template":"SMS_1","copy":true}]}`
+	addr, _ := startFakeNode(t, "POST /v1/messages/resend", answer)
+	for lang, more := range map[string]string{"en": "omits 3 more", "zh": "另有 3 条"} {
+		out, err := runCommand(t, "", "resend", "--account", "shop", "--copies", "--bad-numbers", "--yes", "--lang", lang, "--http", addr)
+		if err != nil || strings.Count(out, "138****8000") != 1 {
+			t.Errorf("output = %q, error = %v, want the list once", out, err)
+		}
+		wantParts(t, out, more, "2026-01-05 09:00:00 138****8000 shop SMS_1 smppctl resend --id 000000002a.43 --bad-numbers",
+			"smppctl resend --id 0000000030.48 --copies --bad-numbers")
+	}
+}
