@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"smppbridge/bridge/journal"
 	"smppbridge/bridge/provider"
 	"smppbridge/bridge/provider/sim/aliyunsim"
 	"smppbridge/cmd/internal/adminapi"
@@ -54,6 +55,8 @@ func TestNameOfAHeldBackMessageSelectsOnlyIt(t *testing.T) {
 				for i, held := range counted.HeldBack {
 					phone := phones[len(phones)-1-i]
 					Want(t, "phone", held.Phone, provider.MaskNumber(phone))
+					found := SearchMessages[journal.Page](s, "find", `{"state":"failed","phone":"`+phone+`"}`)
+					Want(t, "name", held.ID, found.Messages[0].Ref())
 					var done adminapi.Again
 					s.MustRequest("POST", "/v1/messages/resend", `{"id":"`+held.ID+`"}`, 200, &done)
 					Want(t, "result for "+held.ID, fmt.Sprint(done.Count, done.Skipped), "1 map[]")
