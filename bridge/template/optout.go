@@ -13,18 +13,36 @@ import (
 // reader which reply stops further messages, as in 拒收请回复R, 回复BK退订, 退订TD or "Reply STOP to
 // opt out". A text about a cancelled booking or a refused parcel has none.
 func FindOptOut(text string) (from, to int, found bool) {
-	if containsAny(text, "退", "拒", "屏蔽", "取消", "不想", "不再") {
+	if containsAny(text, chineseOptOutHints...) {
 		n := normalize(text, &scratch{normal: make([]byte, 0, len(text)), origins: make([]int32, 0, len(text)+1)})
 		if from, to, found = n.lastOptOut(0); found {
 			return int(n.offsets[from]), n.endBefore(to), true
 		}
 	}
-	if containsAny(lowerASCII(text), "stop", "unsub", "opt") {
+	if containsAny(lowerASCII(text), englishOptOutHints...) {
 		if at := englishOptOut.FindStringIndex(text); at != nil {
 			return at[0], at[1], true
 		}
 	}
 	return 0, 0, false
+}
+
+// Each opt-out notice, even a sure one, contains one of these hints.
+var (
+	chineseOptOutHints = []string{"退", "拒", "屏蔽", "取消", "不想", "不再", "阅"}
+	englishOptOutHints = []string{"stop", "unsub", "opt"}
+)
+
+// MayHaveOptOut is a quick check. If it is false, no Set finds an opt-out notice in the text.
+func MayHaveOptOut(text string) bool {
+	letters := make([]byte, 0, 160)
+	for _, c := range text { // A sure notice may have spaces and full-width letters.
+		c = textfile.HalfWidth(c)
+		if c < utf8.RuneSelf && isLetter(byte(c)) {
+			letters = append(letters, lower(byte(c)))
+		}
+	}
+	return containsAny(text, chineseOptOutHints...) || containsAny(string(letters), englishOptOutHints...)
 }
 
 // OptOutKeyword returns the reply that a text's opt-out notice asks for, such as N in 回N退订, or "".
