@@ -16,7 +16,8 @@ import (
 func BenchmarkOptOutCheck(b *testing.B) {
 	const accounts, each, firstPhone = 200, 5000, 13900000000
 	var doc strings.Builder
-	doc.WriteString("signatures: [商店]\nroutes: [{name: main}]\ntemplates: [{code: SMS_1, class: promotion, text: 特价。拒收请回复R}]\naccounts:\n")
+	doc.WriteString("signatures: [商店]\nroutes: [{name: main}]\ntemplates: [{code: SMS_1, class: promotion, text: 特价。拒收请回复R},")
+	doc.WriteString(" {code: SMS_2, class: notice, text: '${content}'}]\naccounts:\n")
 	current := NewCurrent(statetest.NewNode(b), Hooks{}, prometheus.NewRegistry())
 	for n := range accounts {
 		fmt.Fprintf(&doc, "  - {system_id: c%03d, password_hash: \"HASH\"}\n", n)
@@ -32,13 +33,16 @@ func BenchmarkOptOutCheck(b *testing.B) {
 	}
 	a := compileText(b, doc.String()).Accounts["c000"]
 	for _, tt := range []struct {
-		name, class string
-		offset      int // The odd numbers have not opted out.
-	}{{"code", "otp", 0}, {"notice", "notice", 0}, {"promotion", "promotion", 1}, {"stopped promotion", "promotion", 0}} {
+		name, class, code string
+		offset            int // The odd numbers have not opted out.
+	}{
+		{"code", "otp", "", 0}, {"notice", "notice", "", 0}, {"catch-all", "notice", "SMS_2", 1},
+		{"promotion", "promotion", "", 1}, {"stopped promotion", "promotion", "", 0},
+	} {
 		messages := make([]store.Message, 1<<16)
 		for i := range messages {
 			phone := firstPhone + 2*(i*7919%(accounts*each)) + tt.offset
-			messages[i] = store.Message{Class: tt.class, SignName: "商店", Phone: fmt.Sprint(phone)}
+			messages[i] = store.Message{Class: tt.class, TemplateCode: tt.code, Text: "您的订单 A4711 已发货，请注意查收。", SignName: "商店", Phone: fmt.Sprint(phone)}
 		}
 		b.Run(tt.name, func(b *testing.B) {
 			b.ReportAllocs()
