@@ -1,0 +1,123 @@
+package policy
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"smppbridge/bridge/state/statetest"
+)
+
+func carry(t *testing.T, current *Current, edit Edit, isCommitted bool) {
+	t.Helper()
+	commands, err := edit.CarryOptOuts(current.node.Store, isCommitted)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, cmd := range commands {
+		if _, err := current.node.Commit(t.Context(), cmd); err != nil {
+			t.Fatal(err)
+		}
+	}
+}
+
+func changePolicy(t *testing.T, current *Current, next *Policy, isRollback bool) {
+	t.Helper()
+	edit := Edit{current.Load().Doc, next.Doc, isRollback}
+	carry(t, current, edit, false)
+	current.inForce.Store(next)
+	carry(t, current, edit, true)
+}
+
+// siteOf compiles words: "A" is a signature, "A>B" a former one, and "shop=A" an account with its sign_name, which may be empty.
+func siteOf(t *testing.T, words string) *Policy {
+	var signatures, former, accounts []string
+	for word := range strings.FieldsSeq(words) {
+		if name, use, isFormer := strings.Cut(word, ">"); isFormer {
+			former = append(former, fmt.Sprintf("{name: %s, use: %s}", name, use))
+		} else if id, name, isAccount := strings.Cut(word, "="); isAccount {
+			accounts = append(accounts, fmt.Sprintf(`{system_id: %s, password_hash: "HASH", sign_name: %q}`, id, name))
+		} else {
+			signatures = append(signatures, word)
+		}
+	}
+	return compileText(t, fmt.Sprintf("signatures: [%s]\nformer_signatures: [%s]\naccounts: [%s]\nroutes: [{name: main}]\n"+
+		"templates: [{code: SMS_1, class: promotion, text: 特价。拒收请回复R}]\n",
+		strings.Join(signatures, ", "), strings.Join(former, ", "), strings.Join(accounts, ", ")))
+}
+
+// stoppedSignatures returns the signatures of the policy in force that signersPhone has opted out of.
+func stoppedSignatures(t *testing.T, current *Current) string {
+	doc := current.Load().Doc
+	return strings.Join(slices.DeleteFunc(slices.Clone(doc.Signatures), func(signature string) bool {
+		list, err := SignatureOptOuts(current.node.Store, doc, signature, signersPhone)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return len(list) == 0
+	}), " ")
+}
+
+// optOutUnder stores an opt-out as 0.27.0 did, with a link to the signature A alone.
+func optOutUnder(t *testing.T, first *Policy, account string) *Current {
+	current, _ := signersOf(t, statetest.NewNode(t))
+	commitChoices(t, current, choiceAt(time.Now(), account, true, "A"))
+	current.inForce.Store(first)
+	return current
+}
+
+func TestOptOutsFollowOnlyTheirOwnSender(t *testing.T) {
+	const two, merged = "A B shop=A club=B", "B A>B shop=B club=B"
+	for _, tt := range []struct {
+		name, account string
+		versions      []string // "!" begins a rollback
+		want          string
+	}{
+		{"a rename", "shop", []string{two, "C B shop=C club=B"}, "C"},
+		{"a rename to an unused signature", "shop", []string{"A B C shop=A club=B", "C B shop=C club=B"}, "C"},
+		{"a rename after the account has gone", "gone", []string{two, "C B shop=C club=B"}, "C"},
+		{"the rollback of a replacement", "shop", []string{"A Z>A shop=A", "!Z shop=Z"}, "Z"},
+		{"a file with both names", "shop", []string{"A shop=A", "B A>B shop=B", "A B shop=B"}, "A B"},
+		{"a customer leaves", "shop", []string{two, "B shop=B club=B"}, ""},
+		{"a customer leaves during a replacement", "shop", []string{two, "C B>C shop=C club=C"}, ""},
+		{"a customer leaves during a rollback", "shop", []string{"A C B>C shop=A club=C", "!B shop=B club=B"}, ""},
+		{"a rollback undoes a wrong replacement", "gone", []string{"A B club=B", "B A>B club=B", "!A B club=B"}, "A"},
+		{"the earlier file undoes it", "shop", []string{two, merged, two}, "A"},
+		{"the same for a removed account", "gone", []string{two, merged, two}, "A"},
+		{"the same for an account that signs its texts", "shop", []string{"A B shop= club=B", "B A>B shop= club=B", "A B shop= club=B"}, "A"},
+		{"a wrong rename is undone", "shop", []string{two, "C shop=C club=C", "!" + two}, "A"},
+	} {
+		current := optOutUnder(t, siteOf(t, tt.versions[0]), tt.account)
+		for _, version := range tt.versions[1:] {
+			words, isRollback := strings.CutPrefix(version, "!")
+			changePolicy(t, current, siteOf(t, words), isRollback)
+		}
+		if got := stoppedSignatures(t, current); got != tt.want {
+			t.Errorf("%s: stopped signatures = %q, want %q", tt.name, got, tt.want)
+		}
+	}
+}
+
+func TestCopiesBeforeTheCommitStopNoOtherSender(t *testing.T) {
+	for _, tt := range []struct{ old, next, ifFailed, atCommit string }{
+		{"A B shop=A club=B", "C B shop=C club=B", "A", "C"},
+		{"A C shop=A twin=A", "C shop=C twin=C", "A C", "C"}, // Both accounts are stopped anyway.
+		{"B A>B shop=B any=", "B shop=B any=", "B", "B"},
+		{"A C shop=A any=", "C shop=C any=", "A", ""},
+	} {
+		old, next := siteOf(t, tt.old), siteOf(t, tt.next)
+		current := optOutUnder(t, old, "shop")
+		carry(t, current, Edit{Old: old.Doc, Next: next.Doc}, false)
+		ifFailed := stoppedSignatures(t, current)
+		current.inForce.Store(next)
+		if atCommit := stoppedSignatures(t, current); ifFailed != tt.ifFailed || atCommit != tt.atCommit {
+			t.Errorf("%s to %s: stopped are %q after a failure and %q at the commit, want %q and %q", tt.old, tt.next, ifFailed, atCommit, tt.ifFailed, tt.atCommit)
+		}
+		carry(t, current, Edit{Old: old.Doc, Next: next.Doc}, true)
+		if got := stoppedSignatures(t, current); got != next.Doc.Signatures[0] {
+			t.Errorf("%s to %s: stopped signatures = %q after the commit, want the first", tt.old, tt.next, got)
+		}
+	}
+}
