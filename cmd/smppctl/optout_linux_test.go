@@ -48,3 +48,24 @@ func TestOptOutNamesTheClassesThatStop(t *testing.T) {
 	older, _ := optOutNode(t)
 	wantParts(t, n.onTerminal(add+"shop --http "+older.URL), "1 of 1 changed", "default: promotion")
 }
+
+func TestOptOutRemoveForAllAccounts(t *testing.T) {
+	t.Parallel()
+	n := &chineseReader{devNode: startDevNode(t), dir: t.TempDir()}
+	n.setUp()
+	n.run("optout add 13800138000 --account shop")
+	n.run("optout add 13800138000 --account codes")
+	for _, wrong := range []string{"", "--all-accounts --account shop", "1380013 --all-accounts"} {
+		if out, err := n.output("optout remove 13800138000 " + wrong); err == nil {
+			t.Errorf("with %q: output = %q, want an error", wrong, out)
+		}
+	}
+	if out, err := n.output("optout remove 13800138000 13800138001 --all-accounts"); err != nil || out != "1 of 2 changed\n" {
+		t.Errorf("output = %q, %v; want one change", out, err)
+	}
+	for _, account := range []string{"shop", "codes"} {
+		if out, err := n.output("optout list --account " + account); err != nil || strings.Contains(out, "8000") {
+			t.Errorf("list of %s = %q, %v; want it empty", account, out, err)
+		}
+	}
+}

@@ -115,12 +115,12 @@ func (f *optOutFlags) addList(cmd *cobra.Command, numbers []numberlist.Number) e
 		for _, n := range chunk {
 			req.Add = append(req.Add, n.Phone)
 		}
-		n, err := f.change(cmd.Context(), req)
+		result, err := f.change(cmd.Context(), req)
 		if err != nil {
 			return i18n.Errorf("lines %d to %d, with %d numbers: %w; the earlier lines were imported, and it is safe to import the file again",
 				chunk[0].Line, chunk[len(chunk)-1].Line, len(chunk), err)
 		}
-		changed += n
+		changed += result.Changed
 	}
 	return printChanged(cmd, changed, len(numbers))
 }
