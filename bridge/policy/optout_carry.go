@@ -3,6 +3,7 @@ package policy
 import (
 	"cmp"
 	"iter"
+	"maps"
 	"slices"
 
 	"smppbridge/configs"
@@ -55,34 +56,25 @@ func (e Edit) CarryOptOuts(st *store.Store, isCommitted bool) (commands []*store
 	return commands, nil
 }
 
-// accountSignatures has the usual signatures of each account of a policy.
-type accountSignatures map[string][]string
-
-func signaturesByAccount(doc *configs.Policy) accountSignatures {
-	usual := accountSignatures{}
+// signaturesByAccount returns the usual signatures of each account.
+func signaturesByAccount(doc *configs.Policy) map[string][]string {
+	usual := map[string][]string{}
 	for i := range doc.Accounts {
 		usual[doc.Accounts[i].SystemID] = UsualSignatures(doc, &doc.Accounts[i])
 	}
 	return usual
 }
 
-// inUse returns the set of signatures that any account has.
-func (s accountSignatures) inUse() map[string]bool {
-	used := map[string]bool{}
-	for _, names := range s {
-		for _, name := range names {
-			used[name] = true
-		}
-	}
-	return used
+func signaturesInUse(byAccount map[string][]string) map[string]bool {
+	return setOf(slices.Concat(slices.Collect(maps.Values(byAccount))...))
 }
 
 // lostNames yields each name that a signature has in the old policy but not in the next, with that signature.
 // It skips a sender that is separate again, so undoing a wrong replacement does not merge two lists.
-func (e Edit) lostNames(had, has accountSignatures) iter.Seq2[string, string] {
+func (e Edit) lostNames(had, has map[string][]string) iter.Seq2[string, string] {
 	replacements := e.Old.SignatureReplacements()
 	predecessors := e.deletedSignatures(had, has)
-	isUsed := has.inUse()
+	isUsed := signaturesInUse(has)
 	return func(yield func(name, signature string) bool) {
 		for _, signature := range e.Next.Signatures {
 			kept := namesOf(e.Next, signature)
@@ -101,8 +93,8 @@ func (e Edit) lostNames(had, has accountSignatures) iter.Seq2[string, string] {
 
 // deletedSignatures maps each signature that an account gains to those of its signatures that leave the policy.
 // So a name that is changed by hand keeps its opt-outs too. A signature that was in use is no new name, but another sender.
-func (e Edit) deletedSignatures(had, has accountSignatures) map[string][]string {
-	wasUsed := had.inUse()
+func (e Edit) deletedSignatures(had, has map[string][]string) map[string][]string {
+	wasUsed := signaturesInUse(had)
 	oldReplacements := e.Old.SignatureReplacements()
 	replacements := e.Next.SignatureReplacements()
 	deleted := map[string][]string{}

@@ -55,14 +55,15 @@ func TestOptOutRemoveForAllAccounts(t *testing.T) {
 	n.setUp()
 	n.run("optout add 13800138000 --account shop")
 	n.run("optout add 13800138000 --account codes")
-	for _, wrong := range []string{"", "--all-accounts --account shop", "1380013 --all-accounts"} {
+	for _, wrong := range []string{"", "--all-accounts --account shop", "13800138001 --all-accounts"} {
 		if out, err := n.output("optout remove 13800138000 " + wrong); err == nil {
 			t.Errorf("with %q: output = %q, want an error", wrong, out)
 		}
 	}
-	if out, err := n.output("optout remove 13800138000 13800138001 --all-accounts"); err != nil || out != "1 of 2 changed\n" {
-		t.Errorf("output = %q, %v; want one change", out, err)
+	if out, err := n.output("optout remove 1380013 --all-accounts"); err == nil {
+		t.Errorf("output for an incomplete number = %q, want an error", out)
 	}
+	n.run("optout remove 13800138000 --all-accounts")
 	for _, account := range []string{"shop", "codes"} {
 		if out, err := n.output("optout list --account " + account); err != nil || strings.Contains(out, "8000") {
 			t.Errorf("list of %s = %q, %v; want it empty", account, out, err)
