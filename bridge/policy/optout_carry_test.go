@@ -121,3 +121,17 @@ func TestCopiesBeforeTheCommitStopNoOtherSender(t *testing.T) {
 		}
 	}
 }
+
+func TestOptOutBetweenTheCopyAndTheCommitFollowsToo(t *testing.T) {
+	current, _ := signersOf(t, statetest.NewNode(t))
+	old, next := siteOf(t, "A shop=A"), siteOf(t, "B shop=B")
+	current.inForce.Store(old)
+	edit := Edit{Old: old.Doc, Next: next.Doc}
+	carry(t, current, edit, false)
+	commitChoices(t, current, choiceAt(time.Now(), "shop", true, "A"))
+	current.inForce.Store(next)
+	carry(t, current, edit, true)
+	if got := stoppedSignatures(t, current); got != "B" {
+		t.Errorf("stopped signatures = %q, want B", got)
+	}
+}
