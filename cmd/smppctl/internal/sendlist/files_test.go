@@ -1,0 +1,111 @@
+package sendlist
+
+import (
+	"fmt"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/xuri/excelize/v2"
+)
+
+// saveBook writes a.xlsx. Each sheet has the numbers, with its position in place of their third digit, and its name as the text.
+func (o *office) saveBook(sheets []string, phones ...string) {
+	book := excelize.NewFile()
+	for position, sheet := range sheets {
+		_, err := book.NewSheet(sheet)
+		check(o.T, "error of NewSheet", err, nil)
+		check(o.T, "error of SetSheetRow", book.SetSheetRow(sheet, "A1", &[]string{"phone", "text"}), nil)
+		for i, phone := range phones {
+			row := []string{fmt.Sprint(phone[:2], position, phone[3:]), sheet}
+			check(o.T, "error of SetSheetRow", book.SetSheetRow(sheet, fmt.Sprint("A", i+2), &row), nil)
+		}
+	}
+	content, err := book.WriteToBuffer()
+	check(o.T, "error of WriteToBuffer", err, nil)
+	o.save("a.xlsx", content.String())
+}
+
+// failuresBySheet returns the name of each file of failures, and the sheet of its lines.
+func (o *office) failuresBySheet() (files []string) {
+	paths, _ := filepath.Glob(o.dir + "*.failed.csv")
+	for _, path := range paths {
+		name := filepath.Base(path)
+		_, rows, _ := strings.Cut(o.read(name), "\n")
+		files = append(files, name+":"+strings.Split(rows, ",")[1])
+	}
+	return files
+}
+
+func TestFirstSheetOfEachRoundHasThePlainNames(t *testing.T) {
+	o := newOffice(t, 0)
+	o.saveBook([]string{"S", "T"}, "13800138000", "1?800138001")
+	for _, step := range []struct{ round, sheet, want string }{
+		{"01", "S", "[a.failed.csv:S]"},
+		{"01", "T", "[a.failed.csv:S a@T.failed.csv:T]"},
+		{"01", "S", "[a.failed.csv:S a@T.failed.csv:T]"},
+		{"02", "T", "[a.failed.csv:T]"},
+		{"02", "S", "[a.failed.csv:T a@S.failed.csv:S]"},
+	} {
+		o.last = flags{round: step.round, sheet: step.sheet}
+		o.mailing = mailing{}
+		o.sendFile("a.xlsx")
+		check(t, fmt.Sprint("files after ", step), fmt.Sprint(o.failuresBySheet()), step.want)
+	}
+}
+
+func TestSheetThatHasSentNothingKeepsItsFailures(t *testing.T) {
+	o := newOffice(t, 0)
+	o.saveBook([]string{"S", "T"}, "13800138000")
+	o.last.sheet = "S"
+	opts := o.options("a.xlsx")
+	opts.Text = "${text}${3}" // That column is empty.
+	l, err := Open(t.Context(), []byte(o.read("a.xlsx")), opts)
+	check(t, "error of Open", err, nil)
+	o.send(l)
+	o.last.sheet = "T"
+	check(t, "the second sheet", o.sendFile("a.xlsx"), "1 0 0")
+	check(t, "files", fmt.Sprint(o.failuresBySheet()), "[a.failed.csv:S]")
+}
+
+func TestCancelTakesOneSheet(t *testing.T) {
+	o := newOffice(t, 0)
+	o.schedule()
+	o.saveBook([]string{"S", "T"}, "13800138000")
+	for _, o.last.sheet = range []string{"S", "T"} {
+		o.sendFile("a.xlsx")
+	}
+	for _, o.last.sheet = range []string{"", "U"} {
+		wantParts(t, o.cancelList("a.xlsx"), `the sheets ["S" "T"]`)
+	}
+	o.last.sheet = "T"
+	check(t, "a cancel speaks of an old release", strings.Contains(o.cancelList("a.xlsx"), "0.27.0"), false)
+	check(t, "cancelled", fmt.Sprint(o.cancelled), "[{13100138000 T}]")
+
+	newFields := regexp.MustCompile(`(?m)^.*"terms".*\n|,"(id|sheet)":"\w*"`)
+	o.save("a.progress", newFields.ReplaceAllString(o.read("a.progress"), ""))
+	var out strings.Builder
+	confirm := func() bool {
+		wantParts(t, out.String(), "1 of its 2", "all sheets")
+		return true
+	}
+	check(t, "error of Cancel", Cancel(t.Context(), o.options("a.xlsx"), &out, confirm), nil)
+	check(t, "cancelled messages", len(o.cancelled), 2)
+}
+
+func TestNamesOfAListsFiles(t *testing.T) {
+	o := newOffice(t, 0)
+	o.save("b@c.progress", "")
+	for _, tt := range []struct{ file, sheet, want string }{
+		{"a.xlsx", "", "a.failed.csv a.progress"},
+		{"a.xlsx", "first", "a.failed.csv a.progress"},
+		{"a.xlsx", "x/y@z", "a@x_y_z.failed.csv a.progress"},
+		{"a@x_y_z.failed.csv", "x/y@z", "a@x_y_z.failed.csv a.progress"},
+		{"b@c.failed.csv", "", "b@c.failed.csv b@c.progress"},
+	} {
+		l := &List{opts: Options{File: o.dir + tt.file, Sheet: tt.sheet}, progress: &progress{plainSheets: map[string]string{"": "first"}}}
+		got := strings.ReplaceAll(l.outputPath(failedSuffix)+" "+l.progressPath(), o.dir, "")
+		check(t, fmt.Sprint(tt), got, tt.want)
+	}
+}
