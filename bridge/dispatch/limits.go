@@ -93,31 +93,25 @@ func (l *leadership) endOverLimit(ctx context.Context, waiting []plannedMessage,
 	return err
 }
 
-// waitOrEnd changes the answer to a failed call in three cases:
-//
-//   - The call hit a limit at the provider, and all its messages would expire before that limit
-//     resets. The retry becomes a rejection.
-//   - A rejected message takes another route (see rejectionMoves). The rejection becomes a retry.
-//   - The provider rejected a promotional message at night, when promotions may be forbidden.
-//     The rejection becomes a retry in the morning.
-func (c *call) waitOrEnd(a *provider.Answer, now time.Time) {
-	switch {
-	case a.Kind == store.OutcomeRetry && a.LimitEnding != 0:
-		for i := range c.members {
-			if !c.members[i].validity().EndsByLimit(now.Add(a.After)) {
-				return
-			}
-		}
-		a.Kind, a.Ending = store.OutcomeRejected, a.LimitEnding
-	case c.rejectionMoves(a):
-		a.Kind, a.Ending = store.OutcomeRetry, 0
-	case a.Kind == store.OutcomeRejected && !c.route.TakesTexts():
-		for i := range c.members {
-			p := &c.members[i]
-			if wait := p.validity().UntilMorning(a, now); wait > 0 && !p.abroad() {
-				a.Kind, a.Ending, a.After = store.OutcomeRetry, 0, wait
-				return
-			}
+// expiresBeforeReset reports whether the call has hit a limit at the provider, and all its messages
+// would expire before that limit resets.
+func (c *call) expiresBeforeReset(a *provider.Answer, now time.Time) bool {
+	hitsLimit := a.Kind == store.OutcomeRetry && a.LimitEnding != 0
+	outlastsLimit := func(p plannedMessage) bool { return !p.validity().EndsByLimit(now.Add(a.After)) }
+	return hitsLimit && !slices.ContainsFunc(c.members, outlastsLimit)
+}
+
+// untilMorning returns how long a promotional message waits that the provider has rejected at night,
+// when promotions may be forbidden. For any other answer, it returns 0.
+func (c *call) untilMorning(a *provider.Answer, now time.Time) time.Duration {
+	if a.Kind != store.OutcomeRejected || c.route.TakesTexts() {
+		return 0
+	}
+	for i := range c.members {
+		p := &c.members[i]
+		if wait := p.validity().UntilMorning(a, now); wait > 0 && !p.abroad() {
+			return wait
 		}
 	}
+	return 0
 }
