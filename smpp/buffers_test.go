@@ -9,7 +9,6 @@ import (
 	"io"
 	"net"
 	"runtime"
-	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -57,73 +56,59 @@ func (b *fillingBackend) fill(t *testing.T) {
 	}
 }
 
-// inMemoryRealClock starts an in-memory server that uses the real clock. In-memory connections
-// have no kernel buffers, so unread output stays in the server.
-func inMemoryRealClock(t *testing.T, cfg smpp.Config, b smpp.Backend) (dial func() *smpptest.ESME) {
-	l := smpptest.NewListener()
-	t.Cleanup(serve(t, smpp.NewServer(cfg, b), l))
-	return func() *smpptest.ESME {
-		conn, err := l.Dial()
-		if err != nil {
-			t.Fatal(err)
-		}
-		return smpptest.New(t, conn)
-	}
-}
-
-// The test binds 500 ESMEs that never read, so the server's output buffers fill up. The total
-// of all buffers must stay within MaxBuffered. One other ESME does read, and must still get
-// fast responses.
+// The test binds 500 ESMEs that never read. In-memory connections have no kernel buffers, so the
+// server's output buffers fill up. Their total must stay within MaxBuffered. One other ESME does read,
+// and must still get its responses without a wait.
 func TestSlowReadersStayWithinTheBound(t *testing.T) {
 	const readers, bound = 500, 16 << 20
 	reg := prometheus.NewRegistry()
 	b := new(fillingBackend)
-	dial := inMemoryRealClock(t, smpp.Config{MaxBuffered: bound, WriteTimeout: time.Hour, Registerer: reg}, b)
-	good := dial()
-	good.MustBind(smpp.Transmitter, "test", "secret")
-	before := memory()
-	for range readers {
-		dial().MustBind(smpp.Receiver, "test", "secret")
-	}
-	b.fill(t)
-	var took []time.Duration
-	for range 300 {
-		start := time.Now()
-		good.Send(hello)
-		good.Expect(smpp.SubmitSMRespID)
-		took = append(took, time.Since(start))
-		b.fill(t)
-	}
-	slices.Sort(took)
-	// Use the median, because a busy machine may delay single responses.
-	if median := took[len(took)/2]; median > 100*time.Millisecond && !raceEnabled && !testing.Short() {
-		t.Errorf("median response time = %v, want at most 100ms", median)
-	}
-	// The server updates the metric buffered_bytes only periodically. Wait until the value
-	// covers all sessions.
-	const least = readers * bound / 2 / (readers + 1)
-	held := 0.0
-	if err := eventually(func() (err error) {
-		if held, err = metricValue(reg, "smppbridge_smpp_buffered_bytes"); err == nil && held < least {
-			err = fmt.Errorf("buffered bytes = %v, want at least %d", held, least)
+	synctest.Test(t, func(t *testing.T) {
+		l := smpptest.NewListener()
+		stop := serve(t, smpp.NewServer(smpp.Config{MaxBuffered: bound, WriteTimeout: time.Hour, Registerer: reg}, b), l)
+		defer stop()
+		dial := func() *smpptest.ESME {
+			conn, err := l.Dial()
+			if err != nil {
+				t.Fatal(err)
+			}
+			return smpptest.New(t, conn)
 		}
-		return err
-	}); err != nil {
-		t.Error(err)
-	}
-	if held > bound {
-		t.Errorf("buffered bytes = %v, want at most %d", held, bound)
-	}
-	if err := checkMetric(reg, "smppbridge_smpp_connections", fmt.Sprint(readers+1)); err != nil {
-		t.Errorf("a session was closed although MaxBuffered was not exceeded: %v", err)
-	}
-	grown := int64(memory()) - int64(before)
-	t.Logf("buffered bytes = %.0f, memory growth = %d bytes, slowest response = %v", held, grown, took[len(took)-1])
-	// The buffers should hold about half of MaxBuffered. Allow twice that, because buffers have
-	// spare capacity. Add 24 KiB for each session and its ESME.
-	if limit := int64(bound + readers*24<<10); grown > limit {
-		t.Errorf("memory growth = %d bytes, want at most %d", grown, limit)
-	}
+		good := dial()
+		good.MustBind(smpp.Transmitter, "test", "secret")
+		before := memory()
+		for range readers {
+			dial().MustBind(smpp.Receiver, "test", "secret")
+		}
+		for range 100 {
+			b.fill(t)
+			start := time.Now()
+			good.Send(hello)
+			good.Expect(smpp.SubmitSMRespID)
+			if waited := time.Since(start); waited > 0 {
+				t.Fatalf("the response waited for %v of fake time, want no wait", waited)
+			}
+			time.Sleep(smpp.BindPause / 25)
+		}
+		// The server must be at rest for the measurement. At the end of BindPause, each session copies its
+		// output, and a collection that runs meanwhile counts both copies.
+		synctest.Wait()
+		grown := int64(memory()) - int64(before)
+		const least = readers * bound / 2 / (readers + 1)
+		held, err := metricValue(reg, "smppbridge_smpp_buffered_bytes")
+		if err != nil || held < least || held > bound {
+			t.Errorf("buffered bytes = %v (error %v), want %d to %d", held, err, least, bound)
+		}
+		if err := checkMetric(reg, "smppbridge_smpp_connections", fmt.Sprint(readers+1)); err != nil {
+			t.Errorf("a session was closed although MaxBuffered was not exceeded: %v", err)
+		}
+		t.Logf("buffered bytes = %.0f, memory growth = %d bytes", held, grown)
+		// The buffers should hold about half of MaxBuffered. Allow twice that, because buffers have
+		// spare capacity. Add 24 KiB for each session and its ESME.
+		if limit := int64(bound + readers*24<<10); grown > limit {
+			t.Errorf("memory growth = %d bytes, want at most %d", grown, limit)
+		}
+	})
 }
 
 func memory() uint64 {
