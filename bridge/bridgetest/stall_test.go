@@ -106,11 +106,15 @@ func TestShortElectionThrottlesNoClientThatKeepsItsRate(t *testing.T) {
 	})
 }
 
+// The count depends on how many of a clump's five submits share the commit that stalls. If all do, they
+// use the whole burst that the usual bucket has saved up during the election.
 func TestShortElectionAdmitsLittleMoreOfAFlood(t *testing.T) {
 	inShortElection(t, func(t *testing.T, s *stallScene) {
-		s.submitFor(3*time.Second, 25*time.Millisecond, 5)
-		const rate, burst = 50, 5
-		if most := 3*rate + 3*burst; s.accepted > most {
+		const rate, burst, interval = 50, 5, 25 * time.Millisecond
+		s.submitFor(3*time.Second, interval, 5)
+		withoutElection := burst + int(rate*(3*time.Second-interval)/time.Second)
+		// The second bucket begins with one burst. The usual one fills up during the election, and again while it is not used.
+		if most := withoutElection + 3*burst; s.accepted > most {
 			t.Errorf("%d accepted in 3 s, want at most %d", s.accepted, most)
 		}
 	})
