@@ -137,3 +137,15 @@ func TestLimitsDelayOrReject(t *testing.T) {
 	r.unix.Add(60)
 	want(t, "receipt error code for the eleventh SMS in one day", r.send().Err, "040")
 }
+
+// The dispatcher then suspects the message's template and recipient, and not only the route.
+func TestOnlyKnownErrorsOfTencentAreInternal(t *testing.T) {
+	r := newRig(t)
+	for code, internal := range map[string]bool{
+		"InternalError.OtherError": true, "InternalError.New": true, "ServiceUnavailable": true,
+		"InternalError.RequestTimeException": false, "LimitExceeded.New": false, "RequestLimitExceeded": false,
+	} {
+		r.inject(aliyunsim.Fault{Kind: aliyunsim.FaultGateway, Code: code})
+		want(t, code+": Internal", r.send().Internal, internal)
+	}
+}
