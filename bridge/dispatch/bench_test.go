@@ -64,6 +64,38 @@ func BenchmarkRound(b *testing.B) {
 	})
 }
 
+// BenchmarkSubmitInOutage measures a submit and the round that it starts, while internal errors keep
+// all waiting messages from being probes. Only the reading of the whole backlog, which happens once in
+// rewindAll whatever the number of submits, may grow with the backlog.
+func BenchmarkSubmitInOutage(b *testing.B) {
+	const group = 250
+	for _, waiting := range []int{5000, 100_000} {
+		r := newRig(b, refusalPolicy)
+		for done := 0; done < waiting; done += group {
+			list := make([]store.Submission, group)
+			for i := range list {
+				list[i] = r.submission("main", "知hello", done+i)
+			}
+			r.commit(list)
+		}
+		r.restTemplate("a1", "SMS_2")
+		phone := waiting
+		b.Run(fmt.Sprint(waiting, " waiting"), func(b *testing.B) {
+			for range waiting / backlogReads * 2 { // The first rounds read the whole backlog.
+				r.planRound(1)
+			}
+			b.ReportAllocs()
+			for b.Loop() {
+				phone++
+				r.acceptTo("main", "知hello", phone)
+				if _, err := r.round(b.Context()); err != nil {
+					b.Fatal(err)
+				}
+			}
+		})
+	}
+}
+
 // BenchmarkBacklog sends a backlog of 20,000 phones, whose messages follow each other.
 func BenchmarkBacklog(b *testing.B) {
 	const phones, group = 20_000, 250
