@@ -96,10 +96,18 @@ type modelProvider struct {
 	answers     map[responseKey]provider.Answer
 	from, until time.Time // the main route's outage
 	report      func(provider.IncomingReport)
+	querier     provider.Querier // of the main route, if that is like Tencent Cloud's
 
 	mu    sync.Mutex
 	calls map[string]int        // by phone, guarded by mu
 	sent  map[string][]modelSMS // by phone, guarded by mu
+}
+
+func (p *modelProvider) querierOf(route string) provider.Querier {
+	if route != "main" {
+		return nil
+	}
+	return p.querier
 }
 
 func (p *modelProvider) inOutage() bool {
