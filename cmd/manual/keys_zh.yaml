@@ -591,9 +591,9 @@
 'how to deliver a message that is too long for one deliver_sm: parts (default), or payload (in message_payload)':
   name: 上行长短信的下发方式
   text: '一个 deliver_sm 放不下时：`parts` 表示分段下发；`payload` 表示放在 message_payload 中。'
-'how long an incoming message waits for a receiver bind; default 72h':
+'how long an incoming message waits for a receiver bind, and the longest that its text stays; default 72h':
   name: 上行短信的保留时间
-  text: '上行短信最多等待多久，直到有可以接收的绑定。'
+  text: '上行短信最多等待多久，直到有可以接收的绑定。回复内容的保留时间也不超过这个时长。'
 'withhold replies, except those to dest_codes or to a signature that only this account may use; opt-outs still apply':
   name: 不接收用户回复
   text: '不把回复交给该账号。发往 `dest_codes` 的回复，以及对只有该账号能用的签名的回复除外。退订仍然生效。'
@@ -618,9 +618,9 @@
 'classes that are blocked after an opt-out; default promotion':
   name: 退订后拦截的类别
   text: '号码退订之后，不再向它发送哪些类别的短信。'
-'which texts stay after the final state, until "retention": true = all; false = none, so nothing can be resent; default: those of failed messages, except one-time codes':
+'which texts stay after the final state, until "retention": true = all; false = none, so nothing can be resent; default: those of replies, and of failed messages except one-time codes':
   name: 已完结短信的内容
-  text: '短信有了最终状态后，哪些内容继续保留到 `retention` 期满：`true` 表示全部保留；`false` 表示都不保留，因此也无法重发。不设置时，只保留失败短信的内容，验证码除外。'
+  text: '短信有了最终状态后，哪些内容继续保留到 `retention` 期满：`true` 表示全部保留；`false` 表示都不保留，因此也无法重发。不设置时，只保留用户回复和失败短信的内容，失败的验证码短信除外。'
 
 # policy.yaml: signatures
 'approved SignNames, without 【】':
