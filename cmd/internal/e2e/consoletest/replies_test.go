@@ -40,3 +40,27 @@ func TestOperatorPassesOnOneReplyAndHandlesAnother(t *testing.T) {
 		b.inspect()
 	})
 }
+
+func TestOperatorReadsAReplyWithMarkupAsText(t *testing.T) {
+	withANode(t, func(t *testing.T, b *browser, n *node) {
+		b.resize(375)
+		n.ctl("account", "set", "test", "incoming.dest_codes=77", "--yes")
+		const markup = "=1+1 <img src=x>"
+		reply := `[{"phone_number":"13700000001","content":"` + markup + `\u001b[2J\u202e","dest_code":"77"}]`
+		resp, err := http.Post("http://"+n.Addr("simulator")+"/sim/incoming", "application/json", strings.NewReader(reply))
+		must(t, err)
+		must(t, resp.Body.Close())
+		await(t, func() error {
+			b.open(n.console() + "/messages/replies")
+			return b.find("#states", "(1)")
+		})
+		b.openPanel(b.say("Export replies", "导出回复"))
+		b.checkForm()
+		b.inspect()
+
+		b.search("13700000001")
+		b.follow("#replies button", b.say("Show numbers and texts", "查看号码和内容"))
+		b.see("#replies bdi", markup)
+		b.inspect()
+	})
+}

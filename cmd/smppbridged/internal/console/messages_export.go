@@ -85,6 +85,8 @@ func (r *request) exportValue(column, value string) string {
 		return r.words.ClassName(value)
 	case column == "state":
 		return r.words.Word("state."+value, value)
+	case column == "kind":
+		return r.words.Word("phone.reply."+value, value)
 	case column == "carrier":
 		return r.words.Word("statistics.carrier."+value, value)
 	}

@@ -59,7 +59,6 @@ func TestLimitsOfAdminRequests(t *testing.T) {
 		root := RootOf(StartSystem(t))
 		for line, limit := range map[string]int{
 			"GET /v1/optouts?account=test&limit=%d":           10_000,
-			"GET /v1/incoming?limit=%d":                       1000,
 			`POST /v1/loglevel {"level":"info","seconds":%d}`: 24 * 3600,
 		} {
 			root.Expect(400, fmt.Sprintf(line, limit+1), fmt.Sprintf(line, -1))

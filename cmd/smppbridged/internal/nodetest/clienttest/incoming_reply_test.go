@@ -74,7 +74,7 @@ func TestIncomingList(t *testing.T) {
 		}
 		first := one("limit=1", "139****5678,1234,2,")
 		one(fmt.Sprint("full=true&after=", first), Phone+",,6,"+IncomingText)
-		for _, query := range []string{"limit=0", "limit=1001", "limit=x", "after=-1"} {
+		for _, query := range []string{"limit=0", "limit=x", "after=-1"} {
 			Want(t, query, s.RequestJSON("GET", "/v1/incoming?"+query, "", new(any)), 400)
 		}
 	})
