@@ -2,6 +2,8 @@ package consoletest
 
 import (
 	"net/http"
+	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 )
@@ -41,26 +43,56 @@ func TestOperatorPassesOnOneReplyAndHandlesAnother(t *testing.T) {
 	})
 }
 
-func TestOperatorReadsAReplyWithMarkupAsText(t *testing.T) {
+func TestRepliesAreTextAndOnlyForTheirOperators(t *testing.T) {
 	withANode(t, func(t *testing.T, b *browser, n *node) {
 		b.resize(375)
 		n.ctl("account", "set", "test", "incoming.dest_codes=77", "--yes")
-		const markup = "=1+1 <img src=x>"
-		reply := `[{"phone_number":"13700000001","content":"` + markup + `\u001b[2J\u202e","dest_code":"77"}]`
-		resp, err := http.Post("http://"+n.Addr("simulator")+"/sim/incoming", "application/json", strings.NewReader(reply))
+		n.ctl("account", "set", "slow", "incoming.dest_codes=88", "--yes")
+		const phone, markup, foreign = "13700000001", "=1+1 <img src=x>", "for another desk"
+		replies := `[{"phone_number":"` + phone + `","content":"` + markup + `\u001b[2J\u202e","dest_code":"77"},
+			{"phone_number":"` + phone + `","content":"` + foreign + `","dest_code":"88"}]`
+		resp, err := http.Post("http://"+n.Addr("simulator")+"/sim/incoming", "application/json", strings.NewReader(replies))
 		must(t, err)
 		must(t, resp.Body.Close())
 		await(t, func() error {
 			b.open(n.console() + "/messages/replies")
-			return b.find("#states", "(1)")
+			return b.find("#states", "(2)")
 		})
-		b.openPanel(b.say("Export replies", "导出回复"))
+		n.ctl("user", "add", "boss", "--role", "admin")
+		logInAs := func(name string, flags ...string) {
+			added := n.ctl(append([]string{"user", "add", name, "--http", filepath.Join(n.data, "admin.sock")}, flags...)...)
+			b.open(n.console() + "/messages/replies")
+			b.logIn(name, regexp.MustCompile(`password (\w+)`).FindStringSubmatch(added)[1])
+		}
+		lacks := func(text string) {
+			t.Helper()
+			if b.find("main", text) == nil {
+				t.Errorf("page %s shows %q", eval[string](b, "location.pathname"), text)
+			}
+		}
+		export, read := b.say("Export replies", "导出回复"), b.say("Show numbers and texts", "查看号码和内容")
+
+		logInAs("desk", "--role", "operate", "--account", "test")
+		b.openPanel(export)
 		b.checkForm()
 		b.inspect()
-
-		b.search("13700000001")
-		b.follow("#replies button", b.say("Show numbers and texts", "查看号码和内容"))
+		file := eval[string](b, `(form =>
+			fetch(form.action + '?' + new URLSearchParams(new FormData(form))).then(r => r.text()))(document.getElementById('export'))`)
+		if !strings.HasSuffix(file, ",'"+markup+" [2J \n") || strings.Contains(file, foreign) {
+			t.Errorf("the file = %q, want only the own reply, as text", file)
+		}
+		b.search(phone)
+		b.follow("#replies button", read)
 		b.see("#replies bdi", markup)
+		lacks(foreign)
 		b.inspect()
+
+		b.follow("header button", b.say("Log out", "退出"))
+		logInAs("guest", "--role", "view")
+		lacks(export)
+		b.search(phone)
+		b.see("#replies", b.say("Other text", "其他内容"))
+		lacks(read)
+		lacks(markup)
 	})
 }
