@@ -25,6 +25,9 @@ func TestGoBackWithTheTextsOfReplies(t *testing.T) {
 	n := newNode(t, old.version, strings.Replace(dataPolicy, "system_id: shop,", `system_id: shop, incoming: {dest_codes: ["777"]},`, 1), false)
 	n.start(old)
 	n.replyFrom(kept, "from before the upgrade")
+	if list := output(t, held.command("smppctl", "incoming", "--limit", "5000", "--json", "--http", n.http)); !strings.Contains(list, `"seq"`) {
+		t.Errorf("the new smppctl lists these replies of the release, want one:\n%s", list)
+	}
 	n.stop(syscall.SIGTERM)
 	n.editConfig("cluster: {", "cluster: {hold_version: true, ")
 	n.start(held)
