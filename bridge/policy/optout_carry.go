@@ -22,12 +22,14 @@ type Edit struct {
 func (e Edit) CarryOptOuts(st *store.Store, isCommitted bool) (commands []*store.Put, _ error) {
 	had := signaturesByAccount(e.Old)
 	has := signaturesByAccount(e.Next)
+	isUsed := signaturesInUse(e.Next, has)
 	var choices []OptOutChoice
 	for name, signature := range e.lostNames(had, has) {
 		if !isCommitted && wouldStopOthers(e.Old, name, signature) {
 			continue
 		}
-		isListed := slices.Contains(e.Next.Signatures, name)
+		successor := cmp.Or(e.Next.SignatureReplacements()[name], name)
+		isListed := slices.Contains(e.Next.Signatures, successor)
 		for o, err := range linkedOptOuts(st, name+"\x00", "") {
 			if err != nil {
 				return nil, err
@@ -35,7 +37,8 @@ func (e Edit) CarryOptOuts(st *store.Store, isCommitted bool) (commands []*store
 			// If the edit separates two senders, each keeps only its own opt-outs.
 			usual, exists := has[o.Account]
 			separates := isListed || slices.Contains(had[o.Account], name)
-			if exists && separates && !slices.Contains(usual, signature) {
+			hasMoved := slices.Contains(usual, signature) && !slices.Contains(usual, successor)
+			if (exists || isUsed[successor]) && separates && !hasMoved {
 				continue
 			}
 			// The link keeps its time, so a later opt-in still lifts it.
@@ -65,23 +68,27 @@ func signaturesByAccount(doc *configs.Policy) map[string][]string {
 	return usual
 }
 
-func signaturesInUse(byAccount map[string][]string) map[string]bool {
-	return setOf(slices.Concat(slices.Collect(maps.Values(byAccount))...))
+// signaturesInUse returns the signatures that may have a sender. An account without a usual one can name any in its messages.
+func signaturesInUse(doc *configs.Policy, byAccount map[string][]string) map[string]bool {
+	lists := slices.Collect(maps.Values(byAccount))
+	if slices.ContainsFunc(lists, func(usual []string) bool { return len(usual) == 0 }) {
+		return setOf(doc.Signatures)
+	}
+	return setOf(slices.Concat(lists...))
 }
 
 // lostNames yields each name that a signature has in the old policy but not in the next, with that signature.
-// It skips a sender that is separate again, so undoing a wrong replacement does not merge two lists.
+// It skips a name that a rollback restores, so undoing a wrong replacement does not merge two lists.
 func (e Edit) lostNames(had, has map[string][]string) iter.Seq2[string, string] {
 	replacements := e.Old.SignatureReplacements()
 	predecessors := e.deletedSignatures(had, has)
-	isUsed := signaturesInUse(has)
 	return func(yield func(name, signature string) bool) {
 		for _, signature := range e.Next.Signatures {
 			kept := namesOf(e.Next, signature)
 			for _, known := range slices.Concat(kept, predecessors[signature]) {
 				was := cmp.Or(replacements[known], known)
 				for _, name := range namesOf(e.Old, was) {
-					isSeparate := isUsed[name] || (e.IsRollback || name == was) && slices.Contains(e.Next.Signatures, name)
+					isSeparate := (e.IsRollback || name == was) && slices.Contains(e.Next.Signatures, name)
 					if !slices.Contains(kept, name) && !isSeparate && !yield(name, signature) {
 						return
 					}
@@ -94,7 +101,7 @@ func (e Edit) lostNames(had, has map[string][]string) iter.Seq2[string, string] 
 // deletedSignatures maps each signature that an account gains to those of its signatures that leave the policy.
 // So a name that is changed by hand keeps its opt-outs too. A signature that was in use is no new name, but another sender.
 func (e Edit) deletedSignatures(had, has map[string][]string) map[string][]string {
-	wasUsed := signaturesInUse(had)
+	wasUsed := signaturesInUse(e.Old, had)
 	oldReplacements := e.Old.SignatureReplacements()
 	replacements := e.Next.SignatureReplacements()
 	deleted := map[string][]string{}

@@ -80,13 +80,21 @@ func TestOptOutsFollowOnlyTheirOwnSender(t *testing.T) {
 		{"a rename after the account has gone", "gone", []string{two, "C B shop=C club=B"}, "C"},
 		{"the rollback of a replacement", "shop", []string{"A Z>A shop=A", "!Z shop=Z"}, "Z"},
 		{"a file with both names", "shop", []string{"A shop=A", "B A>B shop=B", "A B shop=B"}, "A B"},
+		{"a file in which one account keeps the old name", "shop", []string{"A shop=A", "B A>B shop=B", "A B shop=B test=A"}, "A B"},
 		{"a customer leaves", "shop", []string{two, "B shop=B club=B"}, ""},
+		{"a customer leaves, and the other signs its texts", "shop", []string{"A B shop=A club=", "B shop=B club="}, ""},
+		{"the same by a rollback", "shop", []string{"A B shop=A test=A club=", "!B test= club="}, ""},
+		{"a rename beside an account that signs its texts", "shop", []string{"A B shop=A club=", "C B shop=C club="}, "C"},
 		{"a customer leaves during a replacement", "shop", []string{two, "C B>C shop=C club=C"}, ""},
 		{"a customer leaves during a rollback", "shop", []string{"A C B>C shop=A club=C", "!B shop=B club=B"}, ""},
 		{"a rollback undoes a wrong replacement", "gone", []string{"A B club=B", "B A>B club=B", "!A B club=B"}, "A"},
 		{"the earlier file undoes it", "shop", []string{two, merged, two}, "A"},
 		{"the same for a removed account", "gone", []string{two, merged, two}, "A"},
 		{"the same for an account that signs its texts", "shop", []string{"A B shop= club=B", "B A>B shop= club=B", "A B shop= club=B"}, "A"},
+		{"the same if that account has gone", "gone", []string{"A B any= club=B", "B A>B any= club=B", "A B any= club=B"}, "A"},
+		{"a file with both names, after the account has gone", "gone", []string{"A shop=A", "B A>B shop=B", "A B shop=B"}, "A B"},
+		{"a file corrects a wrong replacement", "shop", []string{two, merged, "C B A>C shop=C club=B"}, "C"},
+		{"the same after the account has gone", "gone", []string{two, merged, "C B A>C shop=C club=B"}, "C"},
 		{"a wrong rename is undone", "shop", []string{two, "C shop=C club=C", "!" + two}, "A"},
 	} {
 		current := optOutUnder(t, siteOf(t, tt.versions[0]), tt.account)
@@ -105,7 +113,7 @@ func TestCopiesBeforeTheCommitStopNoOtherSender(t *testing.T) {
 		{"A B shop=A club=B", "C B shop=C club=B", "A", "C"},
 		{"A C shop=A twin=A", "C shop=C twin=C", "A C", "C"}, // Both accounts are stopped anyway.
 		{"B A>B shop=B any=", "B shop=B any=", "B", "B"},
-		{"A C shop=A any=", "C shop=C any=", "A", ""},
+		{"A B C shop=A club=B", "C B shop=C club=B", "A", ""},
 	} {
 		old, next := siteOf(t, tt.old), siteOf(t, tt.next)
 		current := optOutUnder(t, old, "shop")
