@@ -115,13 +115,26 @@ func (e Edit) deletedSignatures(had, has map[string][]string) map[string][]strin
 				return was != name && wasUsed[was]
 			}
 			for _, signature := range has[account] {
-				if !slices.Contains(deleted[signature], name) && !slices.ContainsFunc(namesOf(e.Next, signature), wasAnotherSender) {
+				// An account with several signatures can serve several companies, of which one comes as another goes.
+				mayBeNewcomer := len(has[account]) > 1 && hasOtherSender(had, has, name, signature)
+				isOthers := mayBeNewcomer || slices.ContainsFunc(namesOf(e.Next, signature), wasAnotherSender)
+				if !isOthers && !slices.Contains(deleted[signature], name) {
 					deleted[signature] = append(deleted[signature], name)
 				}
 			}
 		}
 	}
 	return deleted
+}
+
+// hasOtherSender reports whether an account has a signature, although it did not have the name.
+func hasOtherSender(had, has map[string][]string, name, signature string) bool {
+	for account, usual := range has {
+		if slices.Contains(usual, signature) && !slices.Contains(had[account], name) {
+			return true
+		}
+	}
+	return false
 }
 
 // wouldStopOthers reports whether a policy lets an account use a signature, although it does not sign with the name.

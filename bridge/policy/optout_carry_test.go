@@ -32,13 +32,18 @@ func changePolicy(t *testing.T, current *Current, next *Policy, isRollback bool)
 }
 
 // siteOf compiles words: "A" is a signature, "A>B" a former one, and "shop=A" an account with its sign_name, which may be empty.
+// "ops=A,B" is an account with a list of signatures.
 func siteOf(t *testing.T, words string) *Policy {
 	var signatures, former, accounts []string
 	for word := range strings.FieldsSeq(words) {
 		if name, use, isFormer := strings.Cut(word, ">"); isFormer {
 			former = append(former, fmt.Sprintf("{name: %s, use: %s}", name, use))
 		} else if id, name, isAccount := strings.Cut(word, "="); isAccount {
-			accounts = append(accounts, fmt.Sprintf(`{system_id: %s, password_hash: "HASH", sign_name: %q}`, id, name))
+			setting := fmt.Sprintf("sign_name: %q", name)
+			if strings.Contains(name, ",") {
+				setting = "signatures: [" + name + "]"
+			}
+			accounts = append(accounts, fmt.Sprintf(`{system_id: %s, password_hash: "HASH", %s}`, id, setting))
 		} else {
 			signatures = append(signatures, word)
 		}
@@ -95,6 +100,10 @@ func TestOptOutsFollowOnlyTheirOwnSender(t *testing.T) {
 		{"a file with both names, after the account has gone", "gone", []string{"A shop=A", "B A>B shop=B", "A B shop=B"}, "A B"},
 		{"a file corrects a wrong replacement", "shop", []string{two, merged, "C B A>C shop=C club=B"}, "C"},
 		{"the same after the account has gone", "gone", []string{two, merged, "C B A>C shop=C club=B"}, "C"},
+		{"a customer leaves, and another comes", "shop", []string{two + " ops=A,B", "C B new=C club=B ops=C,B"}, ""},
+		{"two renames at once", "shop", []string{two + " ops=A,B", "C D shop=C club=D ops=C,D"}, "C"},
+		{"a rename in a list", "shop", []string{"A B shop=A,B", "C B shop=C,B"}, "C"},
+		{"a rename with a new twin", "shop", []string{two, "C B shop=C twin=C club=B"}, "C"},
 		{"a wrong rename is undone", "shop", []string{two, "C shop=C club=C", "!" + two}, "A"},
 	} {
 		current := optOutUnder(t, siteOf(t, tt.versions[0]), tt.account)
