@@ -21,7 +21,7 @@ func TestCommandsNameTheNextStep(t *testing.T) {
 
 	wantParts(t, n.onTerminal("hash-password", "secret"), "$argon2id$")
 	wantParts(t, n.onTerminal("pause account shop --by wang --reason drill"), "account shop is paused")
-	wantParts(t, n.onTerminal("pause account shop --by li"), "account shop is paused", "already paused, by wang", "Reason: drill")
+	wantParts(t, n.runWithNotes("pause account shop --by li"), "account shop is paused", "already paused, by wang", "Reason: drill")
 	n.run(send + "first")
 	n.eventually("find", "0000000001")
 	wantParts(t, outputAndError(send+"x --account shpo"), "smppctl accounts lists the accounts")
