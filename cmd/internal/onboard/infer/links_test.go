@@ -38,9 +38,9 @@ func TestNoticeLeavesOutALinkThatNoVariableCanCarry(t *testing.T) {
 func TestLeftOutWithLinkHasTheLostClause(t *testing.T) {
 	link := "https://m.example.cn/r/e" + strings.Repeat("#<a|B|c|D>", 30)
 	for form, want := range map[string]string{
-		"航班MU####已取消，免费改签请点击" + link + "，##小时内有效。":           "免费改签请点击https://m.example.cn/r/",
-		"航班MU####已取消，免费改签请点击https://m.example.cn/r，##小时内有效。": "",
-		"您的验证码是######，5分钟内有效，也可访问https://m.example.cn/login完成登录。":          "",
+		"航班MU####已取消，免费改签请点击" + link + "，##小时内有效。":                "免费改签请点击https://m.example.cn/r/",
+		"航班MU####已取消，免费改签请点击https://m.example.cn/r，##小时内有效。":      "",
+		"您的验证码是######，5分钟内有效，也可访问https://m.example.cn/login完成登录。": "",
 	} {
 		got := LeftOutWithLink(onlyDraft(t, form))
 		if !strings.HasPrefix(got, want) || (got == "") != (want == "") || strings.Contains(got, "小时") {
