@@ -115,7 +115,7 @@ func (e Edit) deletedSignatures(had, has map[string][]string) map[string][]strin
 				return was != name && wasUsed[was]
 			}
 			for _, signature := range has[account] {
-				// An account with several signatures can serve several companies, of which one comes as another goes.
+				// An account with several signatures can serve several companies, so its new signature may be a new customer's.
 				mayBeNewcomer := len(has[account]) > 1 && hasOtherSender(had, has, name, signature)
 				isOthers := mayBeNewcomer || slices.ContainsFunc(namesOf(e.Next, signature), wasAnotherSender)
 				if !isOthers && !slices.Contains(deleted[signature], name) {
