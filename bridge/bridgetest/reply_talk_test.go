@@ -12,6 +12,7 @@ import (
 	"smppbridge/bridge/operator"
 	"smppbridge/bridge/provider"
 	"smppbridge/smpp"
+	"smppbridge/store"
 )
 
 // This file has the end of a scene of TestLawsOfReplies: the person writes numbered replies, and the
@@ -132,10 +133,10 @@ func (s *stage) talk(scene replyScene) {
 	s.locked(func() { talk.expired = s.expired[s.phone] })
 }
 
-// noteReply is the bridge's OnReply.
-func (s *stage) noteReply(note delivery.ReplyNote) {
-	if note.End == operator.ReplyExpired {
-		s.locked(func() { s.expired[note.Phone]++ })
+// noteReply counts the replies that the store reports as expired.
+func (s *stage) noteReply(step store.ReplyStep) {
+	if step.End == store.ReplyExpired {
+		s.locked(func() { s.expired[provider.BareNumber(step.Phone)]++ })
 	}
 }
 
