@@ -142,7 +142,8 @@ func TestLimitsDelayOrReject(t *testing.T) {
 func TestOnlyKnownErrorsOfTencentAreInternal(t *testing.T) {
 	r := newRig(t)
 	for code, internal := range map[string]bool{
-		"InternalError.OtherError": true, "InternalError.New": true, "ServiceUnavailable": true,
+		"InternalError.OtherError": true, "InternalError.UnknownError": true, "InternalError.New": true,
+		"InternalError": false, "InternalError.Timeout": false, "InternalError.SendAndRecvFail": false, "ServiceUnavailable": false,
 		"InternalError.RequestTimeException": false, "LimitExceeded.New": false, "RequestLimitExceeded": false,
 	} {
 		r.inject(aliyunsim.Fault{Kind: aliyunsim.FaultGateway, Code: code})
