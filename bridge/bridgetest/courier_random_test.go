@@ -2,7 +2,9 @@ package bridgetest
 
 import (
 	"fmt"
+	"hash/crc32"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -28,7 +30,7 @@ func TestReceiptsUnderRandomEvents(t *testing.T) {
 		for seed := range uint64(randomRuns) {
 			t.Run(fmt.Sprintf("outages=%v/%d", outages, seed), func(t *testing.T) {
 				inLedger(t, 3, func(t *testing.T, f *fleet, l *ledger) {
-					c := &chaos{l: l, f: f, rnd: rand.New(rand.NewPCG(seed, 4)), outages: outages, receivers: make(map[*terminal]bool)}
+					c := &chaos{l: l, f: f, seed: seed, rnd: rand.New(rand.NewPCG(seed, 4)), outages: outages}
 					defer func() {
 						if t.Failed() {
 							t.Log(f.logs.String())
@@ -50,9 +52,10 @@ const (
 type chaos struct {
 	l         *ledger
 	f         *fleet
-	rnd       *rand.Rand
+	seed      uint64
+	rnd       *rand.Rand // only for the test's own goroutine
 	outages   bool
-	receivers map[*terminal]bool
+	receivers []*terminal
 	senders   []*sender
 	busy      bool // a node is lagging, cut off or down
 }
@@ -63,10 +66,17 @@ type sender struct {
 	m *member
 }
 
+// draw returns a number below n for another goroutine. The seed, the fake time and the subject decide it,
+// so the order of the goroutines does not.
+func (c *chaos) draw(n int, subject string) int {
+	moment := uint64(time.Now().UnixNano()) + uint64(crc32.ChecksumIEEE([]byte(subject)))
+	return rand.New(rand.NewPCG(c.seed, moment)).IntN(n)
+}
+
 func (c *chaos) run() {
 	c.f.putPolicy(strings.Replace(promisePolicy, "system_id: any,", "system_id: any, binds: 100,", 1))
 	pass(time.Second)
-	c.l.reports(func() time.Duration { return time.Duration(rand.IntN(1500)) * time.Millisecond })
+	c.l.reports(func() time.Duration { return time.Duration(c.draw(1500, "report")) * time.Millisecond })
 	for _, m := range c.f.members {
 		c.senders = append(c.senders, &sender{m.bind("any", smpp.Transmitter), m})
 	}
@@ -84,7 +94,7 @@ func (c *chaos) run() {
 	}
 	// Wait until the nodes have resent the receipts that got no deliver_sm_resp.
 	pass(3 * time.Minute)
-	for term := range c.receivers {
+	for _, term := range c.receivers {
 		term.unbind()
 	}
 	pass(3 * time.Minute)
@@ -107,18 +117,19 @@ func (c *chaos) step() {
 	case n < 11:
 		if m.reachable() && len(c.receivers) < 8 {
 			if term := c.l.terminal(m, "any", c.randomResponder()); term != nil {
-				c.receivers[term] = true
+				c.receivers = append(c.receivers, term)
 			}
 		}
 	case n < 14:
-		for term := range c.receivers {
-			delete(c.receivers, term)
+		if len(c.receivers) > 0 {
+			i := c.rnd.IntN(len(c.receivers))
+			term := c.receivers[i]
+			c.receivers = slices.Delete(c.receivers, i, i+1)
 			if c.rnd.IntN(2) == 0 {
 				term.unbind()
 			} else {
 				term.drop()
 			}
-			break
 		}
 	case n < 15:
 		c.f.links(c.disturbance())
@@ -154,8 +165,8 @@ func (c *chaos) read(s *sender) {
 // randomResponder returns a random behaviour for a receiver.
 func (c *chaos) randomResponder() func(string) (time.Duration, smpp.Status, bool) {
 	slow, moody := time.Duration(c.rnd.IntN(3000))*time.Millisecond, c.rnd.IntN(3) == 0
-	return func(string) (time.Duration, smpp.Status, bool) {
-		switch n := rand.IntN(20); {
+	return func(id string) (time.Duration, smpp.Status, bool) {
+		switch n := c.draw(20, id); {
 		case moody && n == 0:
 			return 0, 0, false
 		case moody && n < 4:
@@ -168,8 +179,8 @@ func (c *chaos) randomResponder() func(string) (time.Duration, smpp.Status, bool
 // disturbance returns random delays and failures for the links between nodes.
 func (c *chaos) disturbance() func(from, to *member, subject string) (time.Duration, error) {
 	delay, fail, until := time.Duration(c.rnd.IntN(500))*time.Millisecond, c.rnd.IntN(4), time.Now().Add(4*time.Second)
-	return func(_, _ *member, _ string) (time.Duration, error) {
-		if time.Now().Before(until) && rand.IntN(4) < fail {
+	return func(from, to *member, subject string) (time.Duration, error) {
+		if time.Now().Before(until) && c.draw(4, from.id+to.id+subject) < fail {
 			return delay, errCut
 		}
 		return delay, nil
@@ -218,11 +229,7 @@ func (c *chaos) outage(m *member) {
 				c.senders[i] = &sender{m.bind("any", smpp.Transmitter), m}
 			}
 		}
-		for term := range c.receivers {
-			if term.node == m {
-				delete(c.receivers, term)
-			}
-		}
+		c.receivers = slices.DeleteFunc(c.receivers, func(term *terminal) bool { return term.node == m })
 	} else {
 		m.heal()
 	}
