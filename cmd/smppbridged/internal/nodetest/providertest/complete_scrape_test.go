@@ -19,7 +19,7 @@ func TestScrapeOfACompleteNode(t *testing.T) {
 	InFakeTime(t, func(t *testing.T) {
 		s := startChain(t, "test", false, configs.LongParts).node
 		doc := strings.Replace(string(s.Opts.Policy), "{validity:", "{cost: 0.04, validity:", 1) + strings.ReplaceAll(`
-  - {system_id: full, password_hash: "HASH", old_password_hash: "HASH", sign_name: 阿里云测试, keep_unmatched: true, budget: {day: 0.045}}
+  - {system_id: full, password_hash: "HASH", old_password_hash: "HASH", sign_name: 阿里云测试, keep_unmatched: true, daily_quota: 9, budget: {day: 0.045}}
   - {system_id: hook, password_hash: "HASH", sign_name: 阿里云测试, bind: {types: [transmitter]}, webhook: "https://127.0.0.1:1/"}
 caps: [{name: all, per: day, limit: 9}]
 `, "HASH", HashOf(t, Password))
@@ -38,7 +38,7 @@ caps: [{name: all, per: day, limit: 9}]
 		page := root.Expect(http.StatusOK, "GET /metrics").Body
 		for name := range strings.FieldsSeq(`bridge_account_outbox_receipts bridge_brakes bridge_budget_used_ratio bridge_budget_warning
 			bridge_cap_remaining_messages bridge_catalog_variable_mismatches bridge_kept_texts bridge_old_password_sessions
-			bridge_paused_oldest_seconds bridge_queue_messages bridge_route_circuit bridge_ton_ambiguous
+			bridge_paused_oldest_seconds bridge_queue_messages bridge_quota_used_ratio bridge_route_circuit bridge_ton_ambiguous
 			cluster_member_heard_seconds upstream_bound webhook_key_missing webhook_oldest_seconds`) {
 			if !strings.Contains(page, "\nsmppbridge_"+name+"{") {
 				t.Errorf("the metric %s has no series", name)
