@@ -14,3 +14,10 @@ func TestReasonHidesTheMarkOfAForeignErr(t *testing.T) {
 		}
 	}
 }
+
+// A client that retries every other reason would resend the old code.
+func TestSupersededCodeHasTheReasonCancelled(t *testing.T) {
+	if state, reason := FinalState(store.EndDeleted, "", errcode.Superseded); state != StateFailed || reason != "cancelled" {
+		t.Errorf("state and reason = %q, %q; want failed, cancelled", state, reason)
+	}
+}
