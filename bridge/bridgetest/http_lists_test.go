@@ -3,6 +3,7 @@ package bridgetest
 import (
 	"fmt"
 	"net/http"
+	"net/url"
 	"strings"
 	"testing"
 	"time"
@@ -62,4 +63,22 @@ func TestDialectListPassesVolumeLimitsWhole(t *testing.T) {
 			wantValue(t, "numbers that the API accepts", r.post(listForm(10, 3), 200, 0).Data.Accepted, 1)
 		})
 	}
+}
+
+func TestHTTPRefusesNumbersWithExtensions(t *testing.T) {
+	inRig(t, func(t *testing.T, r *rig) {
+		r.putPolicy(dialectPolicy)
+		pass(time.Second)
+		for _, phone := range []string{
+			"13800138000,4821", "13800138000,,4821", "13800138000,4821#", "+86 138-0013-8000, , 482 #", "13800138000,4821,",
+			"13800138000,转4821", "13800138000,４８２１", "13800138000,4821,13800138001,1234",
+		} {
+			r.post(`{"content":"hello","phone":"`+phone+`"}`, 400, smpp.StatusInvDstAdr)
+			r.request("any", "POST /a", "content=hello&phone="+url.QueryEscape(phone), 400, smpp.StatusInvDstAdr)
+		}
+		wantValue(t, "stored messages", r.stored(), 0)
+		r.post(`{"content":"hello","phone":"13800138000,13800138001,1234"}`, 200, 0)
+		r.post(`{"content":"hello","phone":"13800138002,1380013800"}`, 200, 0)
+		wantValue(t, "stored messages of lists with one bad number", r.stored(), 3)
+	})
 }

@@ -133,6 +133,9 @@ func (d *Dialect) phones(f *form) (phones []string) {
 	if len(phones) > accept.MaxDrafts {
 		f.refuse(smpp.StatusInvNumDests, name, "a list must have 1 to 200 numbers")
 	}
+	if field.HasExtensions(strings.Join(phones, ",")) {
+		f.refuse(smpp.StatusInvDstAdr, name, field.NoExtensions)
+	}
 	if phones == nil {
 		f.refuse(smpp.StatusInvDstAdr, name, "a number is required")
 	}

@@ -23,6 +23,18 @@ var bracketedCode = regexp.MustCompile(`[(（]\v(` + policy.CountryCodePattern +
 // refusal for each of them. The largest body holds fewer mainland numbers.
 const MaxPhones = 6000
 
+// withExtensions matches a list in which each number is followed by a dialling pause and an extension.
+var withExtensions = regexp.MustCompile(`^\D*[^,]+,\D*\d{3,4}\D*(,[^,]+,\D*\d{3,4}\D*)*$`)
+
+// NoExtensions is the reason for refusing such a list.
+const NoExtensions = "an SMS cannot reach an extension, such as that of a privacy number"
+
+// HasExtensions reports whether the commas of a list are dialling pauses, as in "13800138000,,4821#".
+// If they separated numbers, the SMS would go to a number that many people share.
+func HasExtensions(list string) bool {
+	return strings.Contains(list, ",") && withExtensions.MatchString(textfile.Fold(list))
+}
+
 // minInternational is the length from which a number can include a country code.
 const minInternational = 10
 
