@@ -107,7 +107,8 @@ func Draft(d *drafts.Draft) (fs Findings) {
 	if d.KeepOTP {
 		fs.warn("is a notice with a code in it: the auditor may refuse it, and ask for a template with only the code")
 	} else if template.DoubtfulCode.In(d.Text) && d.Class != drafts.OTP {
-		fs.warn("gives a one-time code, but has the class %s, which can be sent late or twice", d.Class)
+		fs.warn("gives a one-time code, but has the class %s, which can be sent late or twice; "+
+			"keep that class if several codes are valid together, such as pickup codes", d.Class)
 	}
 	if _, _, found := FindPrivate(drafts.Placeholder.ReplaceAllString(d.Text, "§")); found {
 		fs.warn("has a customer's number, password or name as fixed text: make it a variable")
