@@ -62,3 +62,16 @@ func TestExpiryAndSchedule(t *testing.T) {
 		t.Errorf("Schedule error = %v, want ESME_RINVSCHED", err)
 	}
 }
+
+func TestFormatTimeKeepsTheZone(t *testing.T) {
+	at := time.Date(2026, 1, 1, 20, 0, 0, 0, time.UTC)
+	for want, zone := range map[string]*time.Location{
+		"260102040000032+": time.FixedZone("", 8*60*60),
+		"260101200000000+": time.UTC,
+		"260101163000014-": time.FixedZone("", -210*60),
+	} {
+		if got := FormatTime(at.In(zone)); got != want {
+			t.Errorf("FormatTime in %v = %q, want %q", zone, got, want)
+		}
+	}
+}

@@ -31,3 +31,17 @@ func TestNamedLongMessage(t *testing.T) {
 		}
 	})
 }
+
+// In SMPP 3.4, a replace_sm has no TLVs to name the signature again.
+func TestReplaceKeepsANamedSignature(t *testing.T) {
+	inRig(t, func(t *testing.T, r *rig) {
+		r.putPolicy(fieldPolicy)
+		pass(time.Second)
+		e := r.bind("named", smpp.Transmitter)
+		n := e.accepted("张三，余额5元。", inAnHour, func(m *smpp.SubmitSM) { m.TLVs = m.TLVs.With(smpp.Tag(0x1402), "别的") })
+		e.refuses("replace_sm", &smpp.ReplaceSM{MessageID: n.String(), ShortMessage: submitSM("张三，余额6元。").ShortMessage}, smpp.StatusOK)
+		m, _, err := r.state.Store.Lookup(n)
+		wantValue(t, "error", err, nil)
+		wantValue(t, "signature and values", m.SignName+m.Params, `别的{"name":"张三","amount":"6"}`)
+	})
+}

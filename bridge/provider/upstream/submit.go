@@ -77,7 +77,7 @@ func (r *route) parts(to *provider.Recipient) ([]*smpp.SubmitSM, error) {
 		head.SourceAddrTON, head.SourceAddrNPI = typeOf(addr)
 	}
 	if !o.Expires.IsZero() {
-		head.ValidityPeriod = smpp.FormatTime(o.Expires)
+		head.ValidityPeriod = smpp.FormatTime(o.Expires.UTC())
 	}
 	return r.cut(&head, text)
 }
