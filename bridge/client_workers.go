@@ -14,6 +14,8 @@ type job struct {
 	// run in the order of their requests.
 	changes string
 	large   bool // true if the job needs more memory than usual
+	// prepare, if set, runs after the store has caught up. It holds no worker, so it may wait.
+	prepare func(ctx context.Context) error
 	// run does the work and responds before ctx ends. A non-nil syncErr means that this node's
 	// store could not catch up with the leader.
 	run func(ctx context.Context, syncErr error)
@@ -124,6 +126,9 @@ func (w *workers) queueChange(a *accountJobs, messageID string) (previous <-chan
 // waits for any earlier job that changes the same message.
 func (w *workers) execute(ctx context.Context, a *accountJobs, j *job, previous <-chan struct{}) {
 	syncErr := w.node.CatchUp(ctx)
+	if syncErr == nil && j.prepare != nil {
+		syncErr = j.prepare(ctx)
+	}
 	if previous != nil {
 		<-previous // bounded by the earlier job's timeout
 	}
