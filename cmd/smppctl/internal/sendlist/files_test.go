@@ -1,25 +1,37 @@
 package sendlist
 
 import (
+	"cmp"
 	"fmt"
+	"maps"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/xuri/excelize/v2"
 )
 
 // saveBook writes a.xlsx. Each sheet has the numbers, with its position in place of their third digit, and its name as the text.
 func (o *office) saveBook(sheets []string, phones ...string) {
-	book := excelize.NewFile()
+	lines := map[string][]bill{}
 	for position, sheet := range sheets {
+		for _, phone := range phones {
+			lines[sheet] = append(lines[sheet], bill{fmt.Sprint(phone[:2], position, phone[3:]), sheet})
+		}
+	}
+	o.saveSheets(lines)
+}
+
+func (o *office) saveSheets(lines map[string][]bill) {
+	book := excelize.NewFile()
+	for _, sheet := range slices.Sorted(maps.Keys(lines)) {
 		_, err := book.NewSheet(sheet)
 		check(o.T, "error of NewSheet", err, nil)
-		check(o.T, "error of SetSheetRow", book.SetSheetRow(sheet, "A1", &[]string{"phone", "text"}), nil)
-		for i, phone := range phones {
-			row := []string{fmt.Sprint(phone[:2], position, phone[3:]), sheet}
-			check(o.T, "error of SetSheetRow", book.SetSheetRow(sheet, fmt.Sprint("A", i+2), &row), nil)
+		for i, b := range append([]bill{{"phone", "text"}}, lines[sheet]...) {
+			check(o.T, "error of SetSheetRow", book.SetSheetRow(sheet, fmt.Sprint("A", i+1), &[]string{b.Phone, b.Content}), nil)
 		}
 	}
 	content, err := book.WriteToBuffer()
@@ -80,18 +92,46 @@ func TestCancelTakesOneSheet(t *testing.T) {
 		wantParts(t, o.cancelList("a.xlsx"), `the sheets ["S" "T"]`)
 	}
 	o.last.sheet = "T"
-	check(t, "a cancel speaks of an old release", strings.Contains(o.cancelList("a.xlsx"), "0.27.0"), false)
+	o.cancelList("a.xlsx")
 	check(t, "cancelled", fmt.Sprint(o.cancelled), "[{13100138000 T}]")
 
-	newFields := regexp.MustCompile(`(?m)^.*"terms".*\n|,"(id|sheet)":"\w*"`)
+	newFields := regexp.MustCompile(`(?m)^.*"terms".*\n|,"(id|sheet)":"\w*"`) // 0.27.0 stored none of them.
 	o.save("a.progress", newFields.ReplaceAllString(o.read("a.progress"), ""))
-	var out strings.Builder
-	confirm := func() bool {
-		wantParts(t, out.String(), "1 of its 2", "all sheets")
-		return true
+	wantParts(t, o.cancelList("a.xlsx"), "1 of its 2", "1 cancelled")
+}
+
+// The first sheet has the numbers 0 and 1, with the text "notice". The second sheet's first line is number 1.
+func TestSecondSheetMayShareANumber(t *testing.T) {
+	for name, tt := range map[string]struct {
+		wait  time.Duration
+		texts []string
+		want  string // the counts and the first line's reason, or a part of the refusal
+	}{
+		"the same text":      {time.Hour, []string{"notice", "notice"}, "1 1 0 <nil>"},
+		"another text":       {time.Hour, []string{"staff", "staff"}, "1 0 1 " + errTwoLines.Error()},
+		"nobody else":        {time.Hour, []string{"notice"}, "already has 1"},
+		"the next day's":     {24 * time.Hour, []string{"notice", "notice"}, "already has 1"},
+		"next month's bills": {30 * 24 * time.Hour, []string{"bill", "bill"}, "have changed"},
+	} {
+		o := newOffice(t, 0)
+		sheets := map[string][]bill{"S": {{"13800138000", "notice"}, {"13800138001", "notice"}}}
+		for i, text := range tt.texts {
+			sheets["T"] = append(sheets["T"], bill{fmt.Sprint(13800138001 + i), text})
+		}
+		o.saveSheets(sheets)
+		o.last.sheet = "S"
+		o.sendFile("a.xlsx")
+		o.now = o.now.Add(tt.wait)
+		o.last.sheet = "T"
+		l, err := o.open("a.xlsx")
+		got := fmt.Sprint(err)
+		if err == nil {
+			o.answers = len(l.lines)
+			o.send(l)
+			got = fmt.Sprint(countsOf(l), " ", cmp.Or(l.Doubt(), l.lines[0].reason))
+		}
+		wantParts(t, name+": "+got, tt.want)
 	}
-	check(t, "error of Cancel", Cancel(t.Context(), o.options("a.xlsx"), &out, confirm), nil)
-	check(t, "cancelled messages", len(o.cancelled), 2)
 }
 
 func TestNamesOfAListsFiles(t *testing.T) {
