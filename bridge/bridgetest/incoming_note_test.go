@@ -12,11 +12,10 @@ import (
 // onReplyStep passes each step of a reply to note, as a node does to its record of replies.
 func (r *rig) onReplyStep(note func(store.ReplyStep)) {
 	store.ReportSteps(r.node.Store, false, func(*store.StepBatch) error { return nil })
-	store.ReportReplies(r.node.Store, func(b *store.ReplyBatch) error {
+	store.ReportReplies(r.node.Store, func(b *store.ReplyBatch) {
 		for _, step := range b.Steps {
 			note(step)
 		}
-		return nil
 	})
 }
 

@@ -126,14 +126,20 @@ func TestAnswerWithin700ms(t *testing.T) {
 	}
 }
 
-func TestSlowCommitOfAReplyOutlastsTheAnswer(t *testing.T) {
+// An export must not call itself complete while an acknowledged reply waits in the spool.
+func TestSpooledReplyIsVisibleUntilItsCommit(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		sink := &recorder{link: slow}
-		err := open(t, t.TempDir(), sink).Incoming(t.Context(), messages)
-		time.Sleep(time.Second)
-		synctest.Wait()
-		if err != nil || len(sink.got.Messages) != 1 {
-			t.Errorf("error = %v, results seen by the sink = %d; want nil and 1", err, len(sink.got.Messages))
+		dir, sink := t.TempDir(), &recorder{link: slow}
+		s := open(t, dir, sink)
+		if err := s.Report(t.Context(), reports); err != nil || HasReplies(dir) {
+			t.Errorf("after a report: error = %v, HasReplies = %v", err, HasReplies(dir))
+		}
+		if err := s.Incoming(t.Context(), messages); err != nil || !HasReplies(dir) {
+			t.Errorf("after a reply: error = %v, HasReplies = %v", err, HasReplies(dir))
+		}
+		runFor(t, s, time.Minute)
+		if len(sink.got.Messages) != 1 || HasReplies(dir) {
+			t.Errorf("after the replay: %d messages, HasReplies = %v; want 1 and false", len(sink.got.Messages), HasReplies(dir))
 		}
 	})
 }

@@ -88,10 +88,14 @@ func (s *simulation) awaitRecovery() {
 func (s *simulation) killNode(d *dice, i int) {
 	n := s.nodes[i]
 	defer s.noteFault(kills, []string{n.id()}, "%s is killed", n.id())()
-	if d.percent(30) { // The machine loses power, so its peers see no connection end.
+	losesPower := d.percent(30)
+	if losesPower { // Its peers see no connection end.
 		s.net.Cut(s.linksOf(i)...)
 	}
 	n.kill()
+	if losesPower {
+		s.loseUnsyncedNotes(n)
+	}
 	time.Sleep(d.duration(0, 4*sec))
 	s.net.Heal()
 	s.setNode(i, s.startNode(n.machine))
@@ -219,6 +223,7 @@ func (s *simulation) beginBlackout(d *dice) (recovered func()) {
 	}
 	for _, n := range s.nodes {
 		n.kill()
+		s.loseUnsyncedNotes(n)
 	}
 	return recovered
 }

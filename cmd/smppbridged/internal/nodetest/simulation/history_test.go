@@ -178,8 +178,9 @@ type push struct {
 type reply struct {
 	push
 	phone, text string
-	dest        string // a number of its own, which identifies the reply
-	account     int    // the owner
+	dest        string    // a number of its own, which identifies the reply
+	account     int       // the owner
+	sent        time.Time // by the provider's clock, in whole seconds
 	deliveries  []delivery
 }
 

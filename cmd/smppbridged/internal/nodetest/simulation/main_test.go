@@ -68,6 +68,7 @@ func TestSimulation(t *testing.T) {
 	checkReach(t, runs)
 	checkHandoverIsReached(t, runs)
 	checkStreamIsReached(t, runs)
+	checkExportsAreReached(t, runs)
 }
 
 const (

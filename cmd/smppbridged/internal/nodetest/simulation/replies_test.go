@@ -53,6 +53,7 @@ func (t *traffic) receive(d *dice, first *reply) {
 	for _, r := range list {
 		t.locked(func() {
 			r.offered = t.now()
+			r.sent = time.Now().Truncate(time.Second)
 			t.replies = append(t.replies, r)
 		})
 		together = append(together, aliyunsim.SmsUp{Phone: r.phone, Content: r.text, DestCode: r.dest})

@@ -41,6 +41,8 @@ type simulation struct {
 	nodes [3]*daemon
 	history
 	faultsInStreams int
+	powerLosses     int
+	exports         exportCounts
 }
 
 // A coverage tells what a run has tested.
@@ -48,6 +50,7 @@ type coverage struct {
 	Reach              reach
 	APICuts, Handovers int // the cuts from the API, and those after which another node has sent
 	FaultsInStreams    int // the faults that struck a leader while it postponed its commits
+	Exports            exportCounts
 }
 
 func simulate(t *testing.T, w *world, dir string) coverage {
@@ -104,6 +107,7 @@ func simulate(t *testing.T, w *world, dir string) coverage {
 		s.withClients(func() { s.settle(false) })
 	}
 	s.locked(s.checkTextsErased)
+	s.checkExports()
 	s.checkNothingStays()
 
 	cancel()
@@ -120,6 +124,7 @@ func simulate(t *testing.T, w *world, dir string) coverage {
 		APICuts:         len(j.apiCuts()),
 		Handovers:       count(j.apiCuts(), j.successorSends),
 		FaultsInStreams: s.faultsInStreams,
+		Exports:         s.exports,
 	}
 }
 
