@@ -10,7 +10,8 @@
 //	000017.steps    for each commit: length, CRC-32 and a store.StepBatch; deleted after its import
 //	2026-01-05.db   see schema.go; other programs may read it at any time
 //	progress.json   the last imported entry, the gaps, and what each day file must hold
-//	refused.db      the submits that this node has refused (package refusallog); in no copy or backup
+//	refused.db      the submits that this node has refused, and all replies (package refusallog); in no copy or backup
+//	replies.pending the steps of replies that wait for refused.db
 //
 // Each step has the index of its Raft log entry and the id of that log (store.Lineage). Both
 // are the same on all nodes. A day file records its last imported entry in the same transaction

@@ -1,8 +1,10 @@
 package refusallog
 
 import (
+	"cmp"
 	"encoding/json"
 	"math"
+	"slices"
 
 	"smppbridge/store"
 )
@@ -44,18 +46,24 @@ func (l *Log) ownSpan() (*Span, error) {
 // joinSpans returns the longest span of a node that has reached the store's time now, and the
 // span of all nodes together.
 func joinSpans(items []item, now int64) (best, all Span) {
-	best = Span{Since: math.MaxInt64, Cause: GapUnreadable}
+	var spans []Span
 	for _, it := range items {
-		if it.Span != nil && it.Span.Until >= now && it.Span.Since < best.Since {
-			best = *it.Span
+		if it.Span != nil {
+			spans = append(spans, *it.Span)
 		}
 	}
+	// The pages of a search must agree on the best node, so its name breaks a tie.
+	slices.SortFunc(spans, func(a, b Span) int { return cmp.Or(cmp.Compare(b.Since, a.Since), cmp.Compare(b.Node, a.Node)) })
+	best = Span{Since: math.MaxInt64, Cause: GapUnreadable}
 	all = best
-	for _, it := range items {
-		if it.Span != nil && it.Span.Until >= all.Since && it.Span.Since < all.Since {
-			all.Since, all.Cause = it.Span.Since, it.Span.Cause
+	for _, s := range spans {
+		if s.Until >= now {
+			best = s
 		}
-		all.IsSpooled = all.IsSpooled || it.Span != nil && it.Span.IsSpooled
+		if s.Until >= min(now, all.Since) {
+			all.Since, all.Cause = s.Since, s.Cause
+		}
+		all.IsSpooled = all.IsSpooled || s.IsSpooled
 	}
 	return best, all
 }
