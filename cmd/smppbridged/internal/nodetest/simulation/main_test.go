@@ -25,7 +25,8 @@ var (
 )
 
 // fixedSeeds run in every test of the project. TestFixedSeedsCoverTheFeatures guards their choice.
-var fixedSeeds = []uint64{9, 10, 42, 53, 55}
+// In seed 58, replies meet a power loss and snapshots.
+var fixedSeeds = []uint64{9, 10, 42, 53, 55, 58}
 
 // TestSimulation runs each seed in a process of its own, and stops at the first failure. A panic or
 // a leaked goroutine then still names its seed, and yamux's pool of timers serves only one bubble.
