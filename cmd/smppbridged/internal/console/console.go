@@ -66,7 +66,8 @@ type Config struct {
 	Uncertain func() int
 	// Copies returns the accounts whose copies wait, from memory. The API counts copies by a dry run
 	// of CancelMessages, which reads the waiting messages and which viewers may not call.
-	Copies func() []store.DueAccount
+	// The time is that of the state, so no counted copy is newer.
+	Copies func() ([]store.DueAccount, time.Time)
 }
 
 // A Console serves the web interface of one node.

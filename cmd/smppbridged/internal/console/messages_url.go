@@ -27,7 +27,7 @@ func filterFields(f *journal.Filter) map[string]*string {
 	return map[string]*string{
 		"account": &f.Account, "template": &f.Template, "route": &f.Route, "class": &f.Class, "sign": &f.Sign,
 		"state": &f.State, "err": &f.Err, "code": &f.Code, "id": &f.ID,
-		"same_phone": &f.SamePhone, "slower": &f.Slower, "receipt": &f.Receipt,
+		"same_phone": &f.SamePhone, "slower": &f.Slower, "receipt": &f.Receipt, "numbers": &f.Numbers,
 	}
 }
 
@@ -55,6 +55,9 @@ func filterTime(t time.Time) string {
 	}
 	return t.Format("2006-01-02T15:04")
 }
+
+// typedTime is like filterTime, for an input field.
+func typedTime(t time.Time) string { return strings.Replace(filterTime(t), "T", " ", 1) }
 
 // readFilter parses the URL parameters that filterValues produces.
 func readFilter(r *request) (f journal.Filter, err error) {

@@ -14,10 +14,11 @@ import (
 // add input fields, use the templates "panel-begin" and "panel-end" instead, and put the fields
 // between them.
 type panel struct {
-	Label  string // text of the button that opens the panel, such as "Pause…"
-	Effect string // explains what the change does and how many messages it affects
-	Button string // text of the confirmation button, such as "Pause shop"
-	URL    string // URL to which the form is posted
+	Label  string   // text of the button that opens the panel, such as "Pause…"
+	Effect string   // explains what the change does and how many messages it affects
+	Button string   // text of the confirmation button, such as "Pause shop"
+	URL    string   // URL to which the form is posted
+	Notes  []string // details below Effect
 	Hidden map[string]string
 	Reason bool // adds the input field "reason"
 	// If Count is positive, the user must type this number to confirm. See
