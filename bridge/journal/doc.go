@@ -56,7 +56,6 @@
 //	filter_id.go       resolves message_ids and the ids of providers
 //	filter_ref.go      names exactly one message, and finds its phone
 //	client_ref.go      indexes, finds and masks the refs of HTTP requests
-//	filter_numbers.go  selects messages by ranges of their numbers
 //	filter_outcome.go  selects messages by delivery time and receipt
 //	found_row.go       reads rows, and merges the steps of a long message
 //	find.go            returns pages of messages

@@ -65,8 +65,7 @@ type Config struct {
 	// GetStatus nor ListUncertain.
 	Uncertain func() int
 	// Copies returns the accounts whose copies wait, from memory. The API counts copies by a dry run
-	// of CancelMessages, which reads the waiting messages and which viewers may not call.
-	// The time is that of the state, so no counted copy is newer.
+	// of CancelMessages, which reads the waiting messages and which viewers may not call. No counted copy is newer than the time.
 	Copies func() ([]store.DueAccount, time.Time)
 }
 

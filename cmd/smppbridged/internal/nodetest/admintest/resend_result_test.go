@@ -72,7 +72,7 @@ func TestNumbersSelectOnlyTheirMessages(t *testing.T) {
 			RootOf(s).Expect(400, `POST /v1/messages/count {"numbers":"`+numbers+`"}`)
 		}
 		queued := decodeAnswer[adminapi.Again](RootOf(s), `POST /v1/messages/resend {"state":"failed"}`).Queued
-		Want(t, "ranges of the copies", fmt.Sprintf("%d", queued), "[{6 10}]")
+		Want(t, "ranges of the copies", fmt.Sprintf("%d", queued), "[[6 10]]")
 		RootOf(s).Browse(404, "/messages/copies?numbers=70-80")
 	})
 }
