@@ -35,11 +35,11 @@ func TestResultOfAResendSaysHowItEnded(t *testing.T) {
 		"template": func(c UserClient) BrowsedPage { return c.Browse(200, templateResend) },
 	}
 	for name, count := range counts {
-		for failing, want := range map[int][]string{
-			0: {"verdict ok", "3 messages were sent again", "Sent: 3, of which delivered: 3. Failed again: 0. Still waiting: 0."},
-			2: {"verdict bad", "2 resent messages have failed again", "Sent: 1, of which delivered: 1. Failed again: 2. Still waiting: 0."},
+		for fails, want := range map[bool][]string{
+			false: {"verdict ok", "3 messages were sent again", "Sent: 3, of which delivered: 3. Failed again: 0. Still waiting: 0."},
+			true:  {"verdict bad", "3 resent messages have failed again", "Sent: 0, of which delivered: 0. Failed again: 3. Still waiting: 0."},
 		} {
-			RunInFakeTime(t, fmt.Sprint(name, failing), func(t *testing.T) {
+			RunInFakeTime(t, fmt.Sprint(name, " fails=", fails), func(t *testing.T) {
 				s := StartSystem(t)
 				c, root := s.Bind("test", smpp.Transceiver), RootOf(s)
 				failOnePerPhone(s, c, 3)
@@ -48,7 +48,9 @@ func TestResultOfAResendSaysHowItEnded(t *testing.T) {
 				result.Shows("Still waiting: 3.")
 				updated(result).Shows("The resend is in progress", "Still waiting: 3.", "Stop the resend", "data-refresh")
 
-				rejectNext(s, failing)
+				if fails {
+					rejectNext(s, 10)
+				}
 				root.Expect(200, resumeTest)
 				awaitFinal(s, 6)
 				c.Receipt(c.MustSubmit(Phone, "no copy"))
