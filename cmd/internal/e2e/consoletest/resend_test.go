@@ -79,9 +79,9 @@ func TestLimitedOperatorResendsAndSeesTheOutcome(t *testing.T) {
 func TestLimitedOperatorCorrectsATestAndMeetsAnOutdatedForm(t *testing.T) {
 	withANode(t, func(t *testing.T, b *browser, n *node) {
 		b.logInAtDesk(n)
-		b.open(n.console() + "/test?account=test&template=SMS_100000001")
+		b.open(n.console() + "/test?account=test&template=SMS_100000003")
 		b.fill("[name=phone]", "13800138009")
-		b.fill(`[name="var.code"]`, "1234")
+		b.fill(`[name="var.content"]`, "hello")
 		b.follow("#values button", "")
 		b.see("h2", b.say("nothing is sent yet", "尚未发送"))
 		b.inspect()

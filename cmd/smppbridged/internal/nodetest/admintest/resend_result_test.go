@@ -146,12 +146,12 @@ func TestTemplateResendKeepsItsInput(t *testing.T) {
 		}
 		const ticked = `name="skip_followed" value="1" checked`
 
-		skipping := follow(root.Browse(200, templateResend+"?since=30m&err=033"), "☐ Skip messages")
+		skipping := follow(root.Browse(200, templateResend+"?since=20s&err=033"), "☐ Skip messages")
 		skipping.Shows("Send 1 message", `!type="checkbox"`)
-		follow(skipping, "Change the selection").Shows(`value="30m"`, `value="033"`, ticked, "!Send 1 message")
+		follow(skipping, "Change the selection").Shows(`value="20s"`, `value="033"`, ticked, "!Send 1 message")
 		root.Browse(400, templateResend+"?since=half+past&skip_followed=1").Shows(`id="fault"`, `value="half past"`, ticked)
 
-		time.Sleep(time.Hour) // The confirmation has the period that was counted.
+		time.Sleep(30 * time.Second) // The confirmation has the period that was counted.
 		skipping.Submit(200, "Send 1 message", "confirm", "1").Shows("1 message is queued", `!name="since"`)
 	})
 }
