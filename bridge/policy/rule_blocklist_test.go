@@ -38,7 +38,7 @@ func TestBlockStopsAnAcceptedMessage(t *testing.T) {
 	if _, err := node.Commit(t.Context(), &store.Put{Items: []store.PutItem{block}}); err != nil {
 		t.Fatal(err)
 	}
-	want := End{store.EndRejected, errcode.OptedOut}
+	want := End{Ending: store.EndRejected, Err: errcode.OptedOut}
 	if _, _, end := current.MaySend(p, &m, new(store.Status), fieldNow); end == nil || *end != want {
 		t.Errorf("after the block, the message ends as %+v, want %+v", end, want)
 	}

@@ -24,7 +24,7 @@ func (p *Policy) LateCancelPreventsRetry(m store.Message) bool {
 // cancelledRetry returns the final state of a message that has returned to the queue after a late cancel.
 func cancelledRetry(s *store.Status) *End {
 	if s.Earlier != 0 { // That call may have sent it, although no query lists it.
-		return &End{store.EndUnknown, errcode.Uncertain}
+		return &End{Ending: store.EndUnknown, Err: errcode.Uncertain}
 	}
-	return &End{store.EndDeleted, errcode.None}
+	return &End{Ending: store.EndDeleted, Err: errcode.None}
 }
