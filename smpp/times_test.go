@@ -75,3 +75,12 @@ func TestFormatTimeKeepsTheZone(t *testing.T) {
 		}
 	}
 }
+
+func TestFormatTimeUsesUTCForAnOffsetThatSMPPLacks(t *testing.T) {
+	at := time.Date(2026, 1, 1, 20, 0, 0, 0, time.UTC)
+	for _, minutes := range []int{13 * 60, -13 * 60, 8*60 + 20} {
+		if got := FormatTime(at.In(time.FixedZone("", 60*minutes))); got != "260101200000000+" {
+			t.Errorf("FormatTime with an offset of %d minutes = %q, want UTC", minutes, got)
+		}
+	}
+}
