@@ -149,3 +149,13 @@ func TestNamesOfAListsFiles(t *testing.T) {
 		check(t, fmt.Sprint(tt), got, tt.want)
 	}
 }
+
+// The account's dry_run decides which progress file is the list's.
+func TestListIsNotSentWithoutItsAccount(t *testing.T) {
+	o := newOffice(t, 0)
+	o.exportAll(1, "offer")
+	opts := o.options("a.csv")
+	opts.Account = "unreported"
+	_, err := Open(t.Context(), []byte(o.read("a.csv")), opts)
+	check(t, "Open fails", err != nil, true)
+}
