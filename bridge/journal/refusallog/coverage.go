@@ -77,10 +77,13 @@ func (it *item) merge(other item) {
 	it.isOfBest = isOfBest
 }
 
+// queuedAt returns when the reply entered its account's outbox.
+func (it *item) queuedAt() int64 { return max(it.Record.At.UnixMilli(), it.Entry.PassedAt) }
+
 // isOutdated reports whether a better note replaces this one. The arguments are the results of joinSpans.
 // A node that has missed an arrival or a passing on has notes that the best node lacks.
 func (it *item) isOutdated(best, all Span) bool {
-	at := max(it.Record.At.UnixMilli(), it.Entry.PassedAt)
+	at := it.queuedAt()
 	if it.Entry.Place == 0 { // During an upgrade, a node of 0.28.0 notes an arrival too.
 		return it.Record.Reason == ReasonReply && it.Record.Status == "" && at >= all.Since
 	}

@@ -63,8 +63,8 @@ func (p *Pending) encode(b *store.ReplyBatch) []byte {
 	for i := range b.Steps {
 		s := &b.Steps[i]
 		s.Text = Shorten(s.Text)
-		limit := max(p.TextRetention(s.Account), p.TextRetention(s.NextAccount))
-		if age := max(s.At-s.QueuedAt, 0); age >= limit.Milliseconds() {
+		isExpired := max(s.At-s.QueuedAt, 0) >= p.TextRetention(s.Account).Milliseconds()
+		if isExpired && p.TextRetention(s.NextAccount) == 0 {
 			s.Text = ""
 		}
 	}
