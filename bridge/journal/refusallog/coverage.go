@@ -87,5 +87,6 @@ func (it *item) isOutdated(best, all Span) bool {
 	if it.Entry.Place == 0 { // During an upgrade, a node of 0.28.0 notes an arrival too.
 		return it.Record.Reason == ReasonReply && it.Record.Status == "" && at >= all.Since
 	}
-	return !it.isOfBest && best.Since <= at && at < best.Until
+	isApplied := at < best.Until || it.Entry.PassedAt == best.Until // An arrival in that millisecond can be in a later commit.
+	return !it.isOfBest && best.Since <= at && isApplied
 }
