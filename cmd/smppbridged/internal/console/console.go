@@ -65,7 +65,7 @@ type Config struct {
 	// GetStatus nor ListUncertain.
 	Uncertain func() int
 	// Copies returns the accounts whose copies wait, from memory. The API counts copies by a dry run
-	// of CancelMessages, which reads the waiting messages and which viewers may not call. No counted copy is newer than the time.
+	// of CancelMessages, which reads the waiting messages and which viewers may not call. No copy of the counted resends is newer than the time.
 	Copies func() ([]store.DueAccount, time.Time)
 }
 

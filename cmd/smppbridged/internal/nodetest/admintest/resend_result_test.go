@@ -3,11 +3,15 @@ package admintest
 import (
 	"fmt"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
+	"smppbridge/bridge/accept"
 	"smppbridge/bridge/journal"
+	"smppbridge/cluster"
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/smppbridged/internal/node"
 	. "smppbridge/cmd/smppbridged/internal/nodetest"
 	"smppbridge/smpp"
 	"smppbridge/store"
@@ -95,6 +99,35 @@ func TestOutdatedStopSparesANewerResend(t *testing.T) {
 		root.Expect(200, resumeTest)
 		awaitFinal(s, 4)
 		Want(t, "SMS of both resends", fmt.Sprint(s.SMSCount(phones[0]), s.SMSCount(phones[1])), "0 1")
+	})
+}
+
+func withSlowCommits(o *node.Options) {
+	adjust := o.Host.Cluster
+	o.Host.Cluster = func(cfg *cluster.Config) {
+		adjust(cfg)
+		cfg.SyncDelay = 20 * time.Millisecond
+	}
+}
+
+func TestStopCoversWhatItsResendWasStillQueueing(t *testing.T) {
+	InFakeTime(t, func(t *testing.T) {
+		const count = accept.MaxDrafts + 1
+		s := StartSystem(t, withSlowCommits)
+		root := RootOf(s)
+		failOnePerPhone(s, s.Bind("test", smpp.Transceiver), count)
+		root.Expect(200, holdTest)
+
+		var resend sync.WaitGroup
+		resend.Go(func() { root.Expect(200, `POST /v1/messages/resend {"state":"failed"}`) })
+		for i := 0; i < 10_000 && len(s.Store.DueAccounts(store.ActionCopy)) == 0; i++ {
+			time.Sleep(time.Millisecond)
+		}
+		early := root.Browse(200, "/accounts/test")
+		resend.Wait()
+
+		early.Shows(fmt.Sprint(accept.MaxDrafts, " resent messages wait"))
+		early.Submit(303, "Stop the resend", "confirm", fmt.Sprint(accept.MaxDrafts)).LeadsTo(fmt.Sprint("/accounts/test?cancelled=", count))
 	})
 }
 
