@@ -146,7 +146,7 @@ func unreadReceipts(t *testing.T, h *attackTarget) {
 
 // readSlowly reads many responses one byte at a time. The session must stay open.
 func readSlowly(t *testing.T, h *attackTarget) {
-	a := h.attackAs(t, "mark", smpp.Transceiver)
+	a := h.attackAs(t, "mark", smpp.Transmitter) // A receipt of an earlier case would upset the count of bytes.
 	if err := a.raw(repeat(200, encodePDU(1, &smpp.EnquireLink{}))); err != nil {
 		t.Fatal(err)
 	}
