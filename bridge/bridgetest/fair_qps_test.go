@@ -48,7 +48,7 @@ func TestLanesTakeTurnsWithinQPS(t *testing.T) {
 				r.putPolicy(sharingSlowRoute("codes"))
 				pass(time.Second)
 				// A scheduled notice keeps its lane from being empty.
-				later := func(m *smpp.SubmitSM) { m.ScheduleDeliveryTime = smpp.FormatTime(time.Now().Add(time.Hour)) }
+				later := func(m *smpp.SubmitSM) { m.ScheduleDeliveryTime = smpp.FormatTime(time.Now().Add(time.Hour).UTC()) }
 				r.bind("slow", smpp.Transmitter).accepted("知later", later)
 				wantAnEighthAfter(t, r, codesBefore)
 			})
