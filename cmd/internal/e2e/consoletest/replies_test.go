@@ -78,7 +78,7 @@ func TestRepliesAreTextAndOnlyForTheirOperators(t *testing.T) {
 		b.inspect()
 		file := eval[string](b, `(form =>
 			fetch(form.action + '?' + new URLSearchParams(new FormData(form))).then(r => r.text()))(document.getElementById('export'))`)
-		if !strings.HasSuffix(file, ",'"+markup+" [2J \n") || strings.Contains(file, foreign) {
+		if strings.Count(file, "\n") != 2 || !strings.Contains(file, ",'"+markup+" [2J ,") || strings.Contains(file, foreign) {
 			t.Errorf("the file = %q, want only the own reply, as text", file)
 		}
 		b.search(phone)
